@@ -54,6 +54,8 @@ def _cases(stage: Stage, fault: str) -> set[str]:
         if not hits_server:
             return {"holder-killed" if kind == "crash" else "holder-host-lost"}
         lasting = {"long-outage", "master-dies", "master-dies-replica-behind"} if is_long else set()
+        if not length:
+            lasting.add("server-down")
         return {"server-killed" if kind == "crash" else "server-power-loss"} | lasting
     if kind in ("clock-jump", "clock-drift"):
         return set()

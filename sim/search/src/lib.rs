@@ -42,7 +42,7 @@ pub use self::base::Hint;
 pub use self::clients::State;
 pub use self::memory::Memory;
 pub use self::moments::{INSTANT, Kind, Moment, Phase};
-pub use self::place::{Placed, Scene, fault, is_cut, is_of_clock};
+pub use self::place::{ELECTION, Placed, Scene, fault, is_cut, is_of_clock};
 pub use self::search::first_loss::until_first_loss;
 pub use self::search::{Depth, Findings, Limits, OnLoss, search};
 pub use self::strategy::case::Worst;

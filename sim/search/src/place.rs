@@ -109,7 +109,8 @@ impl Scene<'_> {
             return Some(());
         }
         placed.back = Some(if row.act == Act::Failover { at + ELECTION } else { placed.over });
-        if row.target == Target::Master && (is_cut(row.act) || size.is_none()) {
+        let is_gone = row.target == Target::Master && (is_cut(row.act) || size.is_none());
+        if is_gone && !self.facts.has(Need::IndependentServers) {
             self.replace_master(placed, Start::At(at));
         } else if self.facts.failover_race().zip(size).is_some_and(|it| it.0.contains(&it.1)) {
             placed.over += REPLACED.fixed;

@@ -67,10 +67,12 @@ impl Limits {
     pub fn rows(&self, facts: &Facts) -> Vec<Row> {
         let fits =
             |row: &Row| row.needs.iter().all(|it| facts.has(*it) || matches!(it, Need::Untried(_)));
+        let leaves_majority =
+            |row: &Row| row.name != table::SERVER_DOWN.name || facts.servers.len() > 2;
         table::ROWS
             .iter()
             .chain(facts.rows)
-            .filter(|row| fits(row) && self.allow(row))
+            .filter(|row| fits(row) && leaves_majority(row) && self.allow(row))
             .copied()
             .collect()
     }

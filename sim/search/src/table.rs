@@ -56,9 +56,18 @@ pub const KILLED_LATE_WRITE: Row = Row {
     ..Row::named("holder-killed-late-write", "a crashed holder's late write")
 };
 
+/// A rolling deploy. Only a real program can meet it, and only if the user names it.
+pub const SIGTERM: Row = Row { group: Group::Everyday, ..Row::named("sigterm", "SIGTERM") };
+/// The connection of one call stays open and silent. Only a real program can meet it, and only if the user names it.
+pub const NO_ANSWER: Row =
+    Row { group: Group::Everyday, ..Row::named("no-answer", "a call without an answer") };
+pub const ONLY_BY_NAME: [Row; 2] = [SIGTERM, NO_ANSWER];
+
 const fn of_master(name: &'static str, in_words: &'static str, act: Act) -> Row {
     Row { act, target: Target::Master, needs: &[Need::Successor], ..Row::named(name, in_words) }
 }
+
+pub const MASTER_DIES: Row = of_master("master-dies", "the master's death", Act::PowerLoss);
 
 /// The others have replaced a master after this time, and clients have worked with both.
 pub(crate) const REPLACED: Length = Length { percent_of_failover: 150, ..Length::millis(13_000) };
@@ -98,7 +107,7 @@ pub const KILLED: Row = Row {
     ..Row::named("server-killed", "a crashed server")
 };
 
-const POWER_LOSS: Row = Row {
+pub const POWER_LOSS: Row = Row {
     name: "server-power-loss",
     in_words: "a server's power loss",
     act: Act::PowerLoss,
@@ -115,6 +124,18 @@ const OUTAGE: Row = Row {
     sizes: Sizes::Between(Length::of_lease(100), Length::of_lease(150)),
     ..KILLED
 };
+
+/// One of RedLock's servers never comes back. The first in the clients' list counts as the master.
+pub const SERVER_DOWN: Row = Row {
+    act: Act::Kill,
+    target: Target::Master,
+    needs: &[Need::IndependentServers],
+    detail: "the first one refuses connections",
+    ..Row::named("server-down", "a server that stays down")
+};
+
+const SERVER_SILENT: Row =
+    Row { act: Act::PowerLoss, detail: "the first one is silent", ..SERVER_DOWN };
 
 /// The rows in the order of an answer. A product's own rows follow.
 pub const ROWS: &[Row] = &[
@@ -141,7 +162,7 @@ pub const ROWS: &[Row] = &[
         sizes: Sizes::Each(&[Length::millis(12_000)]),
         ..of_master("planned-failover", "a planned failover", Act::Failover)
     },
-    of_master("master-dies", "the master's death", Act::PowerLoss),
+    MASTER_DIES,
     Row {
         target: Target::Followers,
         // Within and beyond the second for which clients wait for a replica.
@@ -206,4 +227,9 @@ pub const ROWS: &[Row] = &[
         ),
         ..OUTAGE
     },
+    SERVER_DOWN,
+    // A client that gives up at a later server has taken the lock on the earlier ones.
+    Row { target: Target::Follower, detail: "a later one refuses connections", ..SERVER_DOWN },
+    SERVER_SILENT,
+    Row { target: Target::Follower, detail: "a later one is silent", ..SERVER_SILENT },
 ];

@@ -323,3 +323,16 @@ fn a_clause_names_up_to_four_causes_of_its_first_result() {
     assert_eq!(of("a b c d").unwrap(), "a, b, c or d fails");
     assert_eq!(of("a b c d e").unwrap(), "a, b, c or one of 2 other faults fails");
 }
+
+#[test]
+fn an_independent_server_stays_down_only_if_a_majority_is_left() {
+    let faults = |servers, has| {
+        let facts = facts(servers, has);
+        let rows = Limits::default().rows(&facts).into_iter().filter(|it| it.name == "server-down");
+        Vec::from_iter(rows.map(|it| described(place(&facts, it, "c")))).join(", ")
+    };
+    let all = "1s Crash a, 1s Crash c, 1s PowerLoss a, 1s PowerLoss c";
+    assert_eq!(faults("a b c", &[Need::IndependentServers]), all);
+    assert_eq!(faults("a c", &[Need::IndependentServers]), "");
+    assert_eq!(faults("a b c", &[Need::Quorum, Need::Successor]), "");
+}

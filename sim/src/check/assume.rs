@@ -8,7 +8,7 @@ use fencepost_faults::FaultLimits;
 use fencepost_faults::toml::same_name;
 use fencepost_product::Group;
 use fencepost_search::Limits;
-use fencepost_search::table::{EVERYDAY, NO_FAULT};
+use fencepost_search::table::{EVERYDAY, KILLED, MASTER_DIES, NO_FAULT, POWER_LOSS, SERVER_DOWN};
 
 use super::margin::SizedFault;
 use super::question::time::Typed;
@@ -169,6 +169,11 @@ impl FromStr for Assumed {
             if left_out.contains(&group) || !named.is_empty() && !named.contains(&group) {
                 assumed.leave_out(group);
             }
+        }
+        // A server stays down only after a crash or a power loss, and `try` also calls that `master-dies`.
+        let is_out = |name| assumed.never.contains(name);
+        if is_out(MASTER_DIES.name) || is_out(KILLED.name) && is_out(POWER_LOSS.name) {
+            assumed.never.insert(SERVER_DOWN.name);
         }
         Ok(assumed)
     }

@@ -179,5 +179,6 @@ fn cases_of(fault: &Fault, stage: &Stage) -> Vec<&'static str> {
     if is_long {
         cases.extend(["long-outage", "master-dies", "master-dies-replica-behind"]);
     }
+    cases.extend(fault.length.is_none().then_some("server-down"));
     cases
 }

@@ -1,6 +1,7 @@
 //! `fencepost try`.
 
 mod plans;
+mod progress;
 mod search;
 
 use std::ffi::OsString;
@@ -22,9 +23,11 @@ use fencepost::trial::{
 };
 use fencepost_faults::show;
 use fencepost_faults::toml::{QuantityError, parse_duration, same_name};
-use indicatif::{ProgressBar, ProgressStyle};
+use fencepost_search::table::SERVER_DOWN;
+
 use miette::{IntoDiagnostic as _, Report, WrapErr as _, miette};
 
+use self::progress::{announce, spinner, with_reports};
 use self::search::Search;
 use super::{Ending, Failed, compare, hunt, output, serve, shrink};
 
@@ -37,7 +40,7 @@ const MOST_SEEDS: u64 = 100_000;
 /// A fault of this length takes minutes if a copy polls meanwhile.
 const LONGEST_LIMIT: Duration = Duration::from_secs(2 * 3600);
 
-#[derive(clap::Args)]
+#[derive(Clone, clap::Args)]
 #[command(group = clap::ArgGroup::new("search").args(["seeds", "margins"]))]
 pub struct Arguments {
     /// The program and its arguments, after `--`.
@@ -53,7 +56,8 @@ pub struct Arguments {
     release: Option<String>,
     /// The faults, separated by commas: pause, late-write, crash, cut, delay, drop-connection, restart, failover, master-dies,
     /// master-dies-replica-behind, clock, or none. Each begins while a copy has the lock. A case of `fencepost check`, such as
-    /// long-outage, begins at each kind of message. Without this option: no fault, the group everyday, then pause and late-write.
+    /// long-outage, begins at each kind of message. So do sigterm, a rolling deploy, and no-answer, a call that hangs.
+    /// Without this option: no fault, the group everyday, then pause and late-write.
     #[arg(long, value_name = "FAULTS", value_parser = read_faults)]
     faults: Option<Faults>,
     /// Sets up the simulated servers with a key of a scenario file: backend.persistence=aof-always.
@@ -274,7 +278,22 @@ fn read_time(text: &str) -> Result<Time, String> {
     })
 }
 
+/// Independent servers have no master, so `master-dies` alone means the case that tries each way to lose one of them.
+fn with_server_down(mut arguments: Arguments) -> Arguments {
+    let can_search = arguments.seeds.is_none() && arguments.time != Clock::Real;
+    if can_search
+        && arguments.on.as_ref().is_some_and(Backend::is_majority)
+        && let Some(faults) = &mut arguments.faults
+        && faults.troubles == [Trouble::MasterDies]
+    {
+        faults.troubles.clear();
+        faults.cases.push(SERVER_DOWN.name);
+    }
+    arguments
+}
+
 pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
+    let arguments = &with_server_down(arguments.clone());
     arguments.out.as_deref().map_or(Ok(()), check_writable)?;
     plans::check_files(arguments)?;
     let fencepost = std::env::current_exe().into_diagnostic().wrap_err("cannot find fencepost")?;
@@ -314,7 +333,14 @@ fn judge(arguments: &Arguments, fencepost: &Path, stop: &UnixStream) -> Result<E
     };
     let mut first = run(&trials, stop, "run 1", |workers| match &saved {
         Some(saved) => workers.saved(saved),
-        None => workers.first(scope.is_some()),
+        // Only the holds show a wait that is longer than the user allows.
+        None if arguments.seeds.is_some()
+            || arguments.margins
+            || scope.is_none() && settings.max_wait != usual().max_wait =>
+        {
+            workers.first(scope.is_some())
+        }
+        None => workers.first_before_rounds(scope.is_some()),
     })?;
     if let Some((message, help)) = trial::complaint(&first) {
         first.misspelt.iter().for_each(|line| eprintln!("{line}"));
@@ -337,21 +363,31 @@ fn judge(arguments: &Arguments, fencepost: &Path, stop: &UnixStream) -> Result<E
     }
     if let Some(scope) = scope.filter(|_| !trial::is_stopped(stop)) {
         first = search.verdict(&first, &scope, &assumed)?;
+    } else if saved.is_none() {
+        first = search.after_named(&first)?;
     }
     search.explain(&mut first)?;
     let is_text = arguments.format == TrialFormat::Text && arguments.out.is_none();
-    let replay =
-        replay(arguments, &first, settings.seed, arguments.faults.as_ref(), settings.stock);
+    let replay = replay(
+        arguments,
+        &first,
+        settings.seed,
+        arguments.faults.as_ref(),
+        if first.has_restocked() { first.scenario.shop.stock } else { settings.stock },
+    );
     if is_text {
         let colour = output::wants_colour(&io::stdout());
         output::to_stdout(|out| write_text(out, &first, &replay, arguments.full, colour))?;
     }
     let repeats = repeat(arguments, &trials, &mut first, stop)?;
     let has_failed = repeats.failed > 0;
-    let simulated = if has_failed { first.simulated(stop) } else { None };
+    let is_shown = arguments.full || arguments.format != TrialFormat::Text;
+    let simulated = if has_failed && is_shown { first.simulated(stop) } else { None };
     let closing = |out: &mut output::Out<'_>| -> io::Result<()> {
         let second_run = trial::replayed(&first);
-        if let Some((name, line)) = &second_run {
+        if let Some((name, line)) =
+            second_run.as_ref().filter(|it| arguments.full || it.0 == "differs")
+        {
             writeln!(out, "{name:<10}{line}")?;
         }
         if repeats.runs > 1 && (second_run.is_none() || repeats.runs > 2) {
@@ -361,12 +397,7 @@ fn judge(arguments: &Arguments, fencepost: &Path, stop: &UnixStream) -> Result<E
                 repeats.failed, repeats.runs
             )?;
         }
-        if simulated.is_some() && !arguments.full {
-            writeln!(
-                out,
-                "simulator The simulator shows the same failure. `--full` prints its scenario."
-            )?;
-        } else if let Some(scenario) = &simulated {
+        if let Some(scenario) = &simulated {
             writeln!(
                 out,
                 "\nThe simulator shows the same failure. Save this as a file for `fencepost run`:\n"
@@ -554,24 +585,17 @@ fn run(
 ) -> Result<Trial, Report> {
     let line = spinner(name)?;
     let on_progress = &|status: &str| line.set_message(status.to_owned());
-    let trial = work(&Workers {
-        trials,
-        jobs: NonZeroUsize::MIN,
-        stop,
-        on_progress,
-        on_failure: &|text| announce(&line, text),
+    let trial = with_reports(&line, || {
+        work(&Workers {
+            trials,
+            jobs: NonZeroUsize::MIN,
+            stop,
+            on_progress,
+            on_failure: &|text| announce(&line, text),
+        })
     });
     line.finish_and_clear();
     trial.into_diagnostic()
-}
-
-fn announce(spinner: &ProgressBar, line: &str) {
-    spinner.suspend(|| _ = writeln!(io::stderr(), "{line}"));
-}
-
-fn spinner(name: &str) -> Result<ProgressBar, Report> {
-    let style = ProgressStyle::with_template("{spinner} {prefix}, {elapsed}: {wide_msg}");
-    Ok(ProgressBar::new_spinner().with_prefix(name.to_owned()).with_style(style.into_diagnostic()?))
 }
 
 /// Fails if the result could not be written to this file. A trial takes too long to learn that afterwards.

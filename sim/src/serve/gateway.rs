@@ -70,6 +70,8 @@ struct Client {
     /// When the gateway has asked for that connection.
     asked_at: Mono,
     has_hung_up: bool,
+    /// Nothing from the server reaches the client any more.
+    is_silenced: bool,
     is_open: bool,
     /// The client has closed its half of the connection.
     has_ended: bool,
@@ -129,6 +131,7 @@ impl Gateway {
             connection: None,
             asked_at: Mono::default(),
             has_hung_up: false,
+            is_silenced: false,
             is_open: false,
             has_ended: false,
             in_flight_bytes: 0,
@@ -263,6 +266,15 @@ impl Gateway {
         }
     }
 
+    pub fn server_of(&self, id: ClientId) -> Option<NodeId> {
+        Some(self.clients.get(&id)?.server)
+    }
+
+    /// Drops all further answers to a client. Its connection stays open until it closes it.
+    pub fn silence(&mut self, id: ClientId) {
+        self.clients.entry(id).and_modify(|it| it.is_silenced = true);
+    }
+
     /// Resets all connections of a node whose process has died.
     pub fn reset_all(&mut self, node: NodeId) {
         for (id, client) in self.clients.iter_mut().filter(|(_, client)| client.node == node) {
@@ -350,6 +362,9 @@ impl Gateway {
         let Some(id) = self.by_connection.get(&connection).copied() else { return };
         let Some(client) = self.clients.get_mut(&id) else { return };
         match input {
+            Input::Message { .. } | Input::Closed { .. } if client.is_silenced => {
+                client.unanswered = 0
+            }
             Input::Connected { .. } => {
                 client.is_open = true;
                 self.readable.push(id);

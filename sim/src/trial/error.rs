@@ -19,7 +19,8 @@ pub enum TrialError {
     NoServers(&'static str),
     /// The servers cannot have this fault.
     #[error(
-        "`{backend}` has no {trouble}: it needs servers with replicas, such as `--on sentinel`"
+        "`{backend}` has no {trouble}: it needs servers with replicas, such as `--on sentinel`{}",
+        if *trouble == Trouble::MasterDies { ", or three independent ones" } else { "" }
     )]
     Unfit { trouble: Trouble, backend: &'static str },
     /// The program cannot be started.

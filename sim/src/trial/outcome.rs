@@ -154,6 +154,12 @@ impl Trial {
         self.context.replays == Some(true)
     }
 
+    /// Whether named faults have needed a larger stock than that of the settings.
+    #[doc(hidden)]
+    pub fn has_restocked(&self) -> bool {
+        !self.log().plan.is_of_search() && self.log().plan.stock > self.settings.stock
+    }
+
     /// Whether runs at the same time would share files.
     #[doc(hidden)]
     pub fn has_written_files(&self) -> bool {

@@ -74,9 +74,8 @@ fn needs(settings: &Settings) -> Vec<String> {
 }
 
 impl SavedPlan {
-    pub(super) fn of(plan: &Plan, Trial { settings, secrets, context, .. }: &Trial) -> Self {
-        let mut run = plan.clone();
-        secrets.hide(run.data_mut());
+    pub(super) fn of(plan: &Plan, Trial { settings, context, .. }: &Trial) -> Self {
+        let run = plan.clone();
         let options = Options {
             copies: settings.copies,
             servers: settings.servers_as_scenario().to_toml(),
@@ -170,8 +169,8 @@ impl SavedPlan {
         if settings.backend.as_str() != own.backend.as_str() {
             return Err(format!("the plan runs on `{}`: leave out `--on`", own.backend.as_str()));
         }
-        match (self.run.series(), settings.time) {
-            (Some(_), Some(Time::Real)) => {
+        match (self.run.series().is_some() || self.run.rounds().is_some(), settings.time) {
+            (true, Some(Time::Real)) => {
                 Err("this plan needs virtual time: leave out `--time real`".to_owned())
             }
             _ => Ok(()),

@@ -5,10 +5,11 @@ use std::time::Duration;
 
 use fencepost_models::note::Name;
 use fencepost_models::redis::address::REDIS_PORT;
+use fencepost_models::redis::server::RedisSettings;
 use fencepost_models::shop::Fencing;
 use fencepost_trial::log::{LockState, ShopUse};
 use fencepost_trial::plan::{Faults, Plan};
-use fencepost_trial::settings::{self as given, Servers};
+use fencepost_trial::settings::{self as given, Servers, Shards};
 use fencepost_trial::time::Time;
 
 use super::date::Date;
@@ -271,6 +272,7 @@ impl Settings {
             servers: Servers {
                 facts: facts(&scenario, false),
                 failover_targets: self.backend.failover_targets(),
+                shards: shards(&self.backend),
                 recover_after: self.backend.recovers_after(),
                 real: self.servers.iter().map(|it| it.name.clone()).collect(),
                 has_stand_in: self.with.is_some(),
@@ -315,4 +317,17 @@ impl Settings {
             s.max_wait = self.max_wait;
         })
     }
+}
+
+fn shards(backend: &Backend) -> Shards {
+    let servers = backend.server_names();
+    let with_replicas = |it: &RedisSettings| 1 + it.replication.min_replicas_to_write as usize;
+    let (count, needed) = match backend {
+        Backend::RedisCluster(it) => (backend.masters(), with_replicas(&it.redis)),
+        Backend::RedisSentinel(it) => (1, with_replicas(&it.redis)),
+        _ => (1, servers.len() / 2 + 1),
+    };
+    // The replicas of a cluster are dealt out to the masters in turn.
+    let shard = |first| servers.iter().skip(first).step_by(count).cloned().collect();
+    Shards { all: (0..count).map(shard).collect(), needed }
 }

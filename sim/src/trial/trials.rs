@@ -1,11 +1,12 @@
 //! Carries out a plan on a clock that can judge the program.
 
-use std::cell::{OnceCell, RefCell};
+use std::cell::{Cell, OnceCell, RefCell};
 use std::io::{self, Write as _};
 use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::sync::{Arc, Once};
+use std::time::Duration;
 
 use fencepost_trial::check::{check, has_nothing_to_judge, long_computation};
 use fencepost_trial::log::{End, Log, Reads, Verification};
@@ -46,7 +47,8 @@ pub struct Trials {
     /// Why the program needs real time, once a run has shown that.
     needs_real_time: OnceCell<String>,
     /// The result of `--verify` without any work of the copies, once a run has needed it.
-    untouched: OnceCell<Option<Verification>>,
+    pub(super) untouched: OnceCell<Option<Verification>>,
+    pub(super) last_run_took: Cell<Option<Duration>>,
 }
 
 impl Trials {
@@ -100,6 +102,7 @@ impl Trials {
             core,
             needs_real_time: OnceCell::new(),
             untouched: OnceCell::new(),
+            last_run_took: Cell::new(None),
         })
     }
 
@@ -159,7 +162,7 @@ impl Trials {
     }
 
     fn log_of(&self, means: Means<'_>, plan: &Plan) -> Result<Log, TrialError> {
-        if plan.series().is_some() {
+        if plan.series().is_some() || plan.rounds().is_some_and(|it| !it.list.is_empty()) {
             return means.carry_out(plan, Time::Virtual);
         }
         let mut log =

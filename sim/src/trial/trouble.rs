@@ -29,7 +29,8 @@ pub enum Trouble {
     Failover,
     /// The copy's order reaches the shop when another copy has worked with the lock.
     LateWrite,
-    /// The master that has the lock, or the leader of an ensemble, goes silent for good.
+    /// The master that has the lock, or the leader of an ensemble, goes silent for good. Of independent servers, the first
+    /// living one does. On a cluster, a further death hits another shard. A death that the servers cannot survive never begins.
     MasterDies,
     /// The same just after a grant, while the replicas are behind.
     MasterDiesReplicaBehind,
@@ -96,7 +97,10 @@ impl Trouble {
     pub fn fits(self, backend: &Backend) -> bool {
         match self {
             Self::Failover => !backend.failover_targets().is_empty(),
-            Self::MasterDies => backend.can_replace_master(),
+            Self::MasterDies => {
+                backend.can_replace_master()
+                    || backend.is_majority() && backend.server_names().len() > 2
+            }
             Self::MasterDiesReplicaBehind => backend.replicas() > 0,
             _ => true,
         }

@@ -25,6 +25,7 @@ use super::stop::is_stopped;
 use super::trials::Trials;
 use super::trouble::Trouble;
 use crate::check::Assumed;
+use crate::serve::clock::unix_time;
 
 /// Many runs of one program. Each method fails as [`Trials::run`] does.
 #[derive(Clone, Copy)]
@@ -50,11 +51,34 @@ impl Workers<'_> {
         self.once(&if begins_search { plan.with(Faults::None) } else { plan })
     }
 
+    /// The same, if [`Self::verdict`] or [`Self::after_named`] follows.
+    pub fn first_before_rounds(&self, begins_search: bool) -> Result<Trial, TrialError> {
+        let plan = self.trials.program.settings.plan();
+        self.once(&strategy::first_plan(&if begins_search {
+            plan.with(Faults::None)
+        } else {
+            plan
+        }))
+    }
+
+    /// Completes the answer for the faults of the settings. `may_restock` allows a larger stock.
+    pub fn after_named(&self, first: &Trial, may_restock: bool) -> Result<Trial, TrialError> {
+        let answer = strategy::after_named(
+            self,
+            first.run.clone(),
+            Assumed::everyday().for_search(),
+            may_restock,
+        );
+        Ok(self.trials.trial(answer.map_err(own)?))
+    }
+
     pub fn again(&self, trial: &Trial) -> Result<Trial, TrialError> {
         self.once(&trial.log().plan)
     }
 
     pub fn saved(&self, saved: &SavedPlan) -> Result<Trial, TrialError> {
+        // The search that saved the plan has tested `--verify` on untouched data.
+        _ = self.trials.untouched.set(None);
         let answer = match saved.plan_for(&self.trials.program.settings) {
             (plan, Some(how)) => strategy::measure_and_replay(self, &plan, &how),
             (plan, None) => strategy::replay(self, &plan),
@@ -90,7 +114,16 @@ impl Workers<'_> {
 
     /// Adds the two requests that have lost data to a failure, if the shop or a replay confirms them.
     pub fn explain(&self, trial: &mut Trial) {
-        let found = trial.has_failed().then(|| strategy::collision(self, &trial.run));
+        self.explain_with(trial, true);
+    }
+
+    /// The same for a saved plan. It takes no further run.
+    pub fn explain_saved(&self, trial: &mut Trial) {
+        self.explain_with(trial, false);
+    }
+
+    fn explain_with(&self, trial: &mut Trial, may_replay: bool) {
+        let found = trial.has_failed().then(|| strategy::collision(self, &trial.run, may_replay));
         trial.context.collision = found.flatten().map(|it| collision::hidden(it, &trial.secrets));
     }
 
@@ -139,13 +172,22 @@ impl Runner for Workers<'_> {
 
     fn run(&self, plan: &Plan) -> Result<Log, RunError> {
         // The strategy says more about a series, or about many seeds, than one run can.
-        let is_quiet = plan.series().is_some() || plan.seed != self.trials.program.settings.seed;
+        let is_quiet = plan.series().is_some()
+            || plan.rounds().is_some()
+            || plan.seed != self.trials.program.settings.seed;
         let on_progress = |status: &str| {
             if !is_quiet {
                 self.tell(status);
             }
         };
-        Ok(self.trials.carry_out(plan, self.stop, &on_progress, self.on_failure)?)
+        let began = unix_time();
+        let log = self.trials.carry_out(plan, self.stop, &on_progress, self.on_failure)?;
+        self.trials.last_run_took.set(unix_time().checked_sub(began));
+        Ok(log)
+    }
+
+    fn last_run_took(&self) -> Option<Duration> {
+        self.trials.last_run_took.get()
     }
 
     fn is_stopped(&self) -> bool {

@@ -59,6 +59,8 @@ pub struct Sources {
     pub has_peer: bool,
     /// They have looked at a file that has changed since the first program of this process.
     pub has_changed_file: bool,
+    /// One of these files exists, and a watched program has written in its folder. With hosts, only their programs count.
+    pub has_written_file: bool,
 }
 
 /// The reason why programs cannot run, or cannot go on, in virtual time.

@@ -15,9 +15,9 @@ pub struct Failure {
 impl Failure {
     /// Returns the two requests that have collided, the fault and the level. The text has no path, so it fits a snapshot.
     pub fn story(&self) -> String {
-        let cause = self.report.lines().take_while(|it| !it.contains("; seed "));
+        let cause = self.report.lines().take_while(|it| !it.starts_with(LEVEL));
         let level = self.report.lines().find(|it| it.starts_with(LEVEL));
-        Vec::from_iter(cause.chain([""]).chain(level)).join("\n")
+        Vec::from_iter(cause.chain(level)).join("\n")
     }
 }
 

@@ -19,9 +19,6 @@ pub const RECOVERY: Duration = Duration::from_secs(30);
 /// In a search, a lock is stuck only after this time, because a copy may wait for long after an error.
 pub const LEAST_STUCK: Duration = Duration::from_secs(60);
 
-/// If the judge sees the waits for a lock, the load waits for at most this long for the lease of an item.
-pub const LONGEST_LOAD_WAIT: Duration = Duration::from_secs(30);
-
 /// After a fault, a run goes on for at least this long.
 const AFTERMATH: Duration = Duration::from_secs(10);
 

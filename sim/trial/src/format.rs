@@ -195,7 +195,8 @@ struct RowKeys {
 fn read_row(keys: RowKeys) -> Result<Row, String> {
     let has_sequels = |row: &&Row| names(&SEQUELS, row.then) == keys.then;
     let has_needs = |row: &&Row| names(&NEEDS, row.needs) == keys.needs;
-    let named = table::ROWS.iter().rev().filter(|it| it.name == keys.name);
+    let named =
+        table::ROWS.iter().chain(&table::ONLY_BY_NAME).rev().filter(|it| it.name == keys.name);
     let nearest = named.max_by_key(|it| {
         (it.act == keys.act, has_sequels(it), it.target == keys.target, has_needs(it))
     });
@@ -247,6 +248,16 @@ impl Effect {
     pub fn row(self, name: String) -> Result<Row, String> {
         let Self { act, target, then, needs } = self;
         read_row(RowKeys { name, act, target, then, needs })
+    }
+}
+
+/// A key that only older plans have. It takes any value, and says whether the plan had one.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Retired(pub bool);
+
+impl<'d> Deserialize<'d> for Retired {
+    fn deserialize<D: serde::Deserializer<'d>>(input: D) -> Result<Self, D::Error> {
+        Option::<serde::de::IgnoredAny>::deserialize(input).map(|it| Self(it.is_some()))
     }
 }
 

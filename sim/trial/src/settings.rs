@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use fencepost_product::Need;
 use fencepost_search::Facts;
 use fencepost_world::judge::ViolationKind;
 
@@ -32,12 +33,38 @@ pub struct Servers {
     pub facts: Facts,
     /// The nodes that take the command for a failover. The servers have them in turn.
     pub failover_targets: Vec<String>,
+    pub shards: Shards,
     /// How long the simulated servers may need after an outage.
     pub recover_after: Duration,
     /// The real servers beside them.
     pub real: Vec<String>,
     /// Whether a real server takes the place of the simulated one. It shows a grant only if the runner asks it.
     pub has_stand_in: bool,
+}
+
+/// The groups of simulated servers that can stand in for each other. Only a cluster has several.
+#[derive(Clone, Debug, Default)]
+pub struct Shards {
+    /// Each begins with its first master.
+    pub all: Vec<Vec<String>>,
+    /// A shard grants locks while so many of its servers live.
+    pub needed: usize,
+}
+
+impl Servers {
+    /// Returns the server that `master-dies` hits, if `home` has the lock. `None` if the others could not go on without it.
+    pub fn next_to_die<'s>(&'s self, home: Option<&'s str>, dead: &[&str]) -> Option<&'s str> {
+        let Shards { all, needed } = &self.shards;
+        let living = |shard: &'s [String]| {
+            shard.iter().map(String::as_str).filter(move |it| !dead.contains(it))
+        };
+        let own = all.iter().find(|it| home.is_none_or(|home| it.iter().any(|it| it == home)))?;
+        let whole = [own].into_iter().chain(all).find(|it| living(it).count() == it.len());
+        let left = Vec::from_iter(living(whole.unwrap_or(own)));
+        let master =
+            home.filter(|it| left.contains(it) && !self.facts.has(Need::IndependentServers));
+        master.or(left.first().copied()).filter(|_| left.len() > *needed)
+    }
 }
 
 impl Settings {

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use fencepost_product::protocol::RequestForm;
 use fencepost_search::{Phase, State};
-use fencepost_wire::{Mention, Purpose, Statement};
+use fencepost_wire::{Purpose, Statement};
 use fencepost_world::SimTime;
 use serde::{Deserialize, Serialize};
 
@@ -65,14 +65,6 @@ impl Request {
         self.form == Some(RequestForm::Queue)
     }
 
-    /// Whether it does more than keep a connection or a transaction going.
-    pub fn is_work(&self) -> bool {
-        !self.is_ping
-            && !self.opens_connection
-            && !self.loads_script
-            && !matches!(self.purpose(), Some(Purpose::Session | Purpose::Commit))
-    }
-
     pub fn is_order(&self) -> bool {
         self.is_of_shop && self.name != READ
     }
@@ -102,27 +94,9 @@ pub struct Step {
     pub servers_before: usize,
     /// The number of writes to real servers so far.
     pub writes: u32,
-    /// The locks of single items that this request may use. A program with lines has none.
-    pub items: Vec<Mention>,
-    /// Those of them that the copy has written, and has only read since then.
-    pub earlier_items: Vec<String>,
 }
 
 impl Step {
-    /// Returns the names of the items that it writes.
-    pub fn written_items(&self) -> Vec<String> {
-        self.items.iter().filter(|it| it.is_write).map(|it| it.name.clone()).collect()
-    }
-
-    pub fn writes_item(&self, name: &str) -> bool {
-        self.items.iter().any(|it| it.is_write && it.name == name)
-    }
-
-    /// Whether no work lies between the copy's last write of the item and this step.
-    pub fn follows(&self, item: &str) -> bool {
-        self.earlier_items.iter().any(|it| it == item)
-    }
-
     /// Whether it is a request to the servers of `--on`.
     pub fn is_to_simulated(&self) -> bool {
         self.kind.phase == Phase::Sent

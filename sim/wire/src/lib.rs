@@ -14,11 +14,11 @@
 //! Any split of a stream gives the same operations. So no reader looks at a message before its last byte has come.
 
 mod buffer;
+mod data;
 mod decoder;
 mod effect;
 mod fields;
 mod http;
-mod items;
 mod mysql;
 mod operation;
 mod postgres;
@@ -28,9 +28,9 @@ mod sql;
 mod statement;
 mod text;
 
+pub use self::data::Datum;
 pub use self::decoder::{Decoder, Protocol, sql_error};
 pub use self::effect::{Control, Unchanged};
-pub use self::items::Mention;
 pub use self::operation::{Access, Lock, NOT_RUN, Operation, Reply, Request, Ttl, Unreadable};
 pub use self::redis::secrecy_of_arguments;
 pub use self::secrecy::Secrecy;

@@ -113,7 +113,7 @@ impl Statement {
 }
 
 /// Saved plans have this number. Many readers of JSON keep only 53 bits of one.
-fn hash(bytes: &[u8]) -> u64 {
+pub(crate) fn hash(bytes: &[u8]) -> u64 {
     xxh3_64(bytes) >> 11
 }
 

@@ -355,7 +355,7 @@ CASES = {
     "statement-fails": statements("not-judged", '"typo" does not exist', SALE.format("typo")),
     "statement-row-stays": statements(
         "not-judged",
-        "may have stayed",
+        "whether the copies get over that",
         "UPDATE stock SET token = 1 WHERE token = 0",
         SALE.format('"left"'),
         "UPDATE stock SET token = 0",

@@ -4,6 +4,7 @@
     python3 tests/real/drawn FENCEPOST SEED 200 --fixes    also follows each printed fix, and runs the gate again
     python3 tests/real/drawn FENCEPOST SEED --only 7 12    these programs
     python3 tests/real/drawn FENCEPOST SEED --show 7       the report of one program
+    python3 tests/real/drawn FENCEPOST --reports           compares one report for each flaw with reports.txt; --write renews it
 
 It needs PostgreSQL and MariaDB, and no library. It fails on a false pass, a false alarm, a wrong level or mistake, and a fix that does not cure.
 """
@@ -19,6 +20,7 @@ from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import reports
 from designs import FLAWS, draw
 
 HARMLESS = {"right pass", "right mistake", "no mistake", "not judged", "cured"}
@@ -33,6 +35,11 @@ def gate(design):
     report = json.loads(process.stdout.read() or "{}")
     _, status, used = os.wait4(process.pid, 0)
     return os.waitstatus_to_exitcode(status), report, used.ru_utime + used.ru_stime
+
+
+def text_of(design):
+    command = [options.fencepost, "try", "--repeat=1", *design.arguments()]
+    return subprocess.run(command, cwd=folder, env=os.environ | {"COLUMNS": "140"}, capture_output=True, text=True).stdout
 
 
 def grade(flaw, code, level, mistake):
@@ -61,10 +68,12 @@ def judge(number):
 
 parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
 parser.add_argument("fencepost", type=os.path.abspath)
-parser.add_argument("seed")
+parser.add_argument("seed", nargs="?", default="0")
 parser.add_argument("count", type=int, nargs="?", default=12)
 parser.add_argument("--only", type=int, nargs="+")
 parser.add_argument("--show", type=int)
+parser.add_argument("--reports", action="store_true")
+parser.add_argument("--write", action="store_true")
 parser.add_argument("--fixes", action="store_true")
 parser.add_argument("--jobs", type=int, default=1)
 parser.add_argument("--timeout", default="600", help="the seconds after which a gate counts as no answer")
@@ -78,6 +87,8 @@ with tempfile.TemporaryDirectory() as folder:
     if options.show is not None:
         sys.exit(subprocess.run([options.fencepost, "try", *draw(options.seed, options.show).arguments()], cwd=folder).returncode)
     with ThreadPoolExecutor(options.jobs) as pool:
+        if options.reports:
+            sys.exit(reports.compare(text_of, pool, options.write))
         judged = list(pool.map(judge, options.only or range(options.count)))
 
 tally = Counter(result for results, _ in judged for result in results)

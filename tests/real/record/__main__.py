@@ -44,9 +44,8 @@ def commit_of(fencepost):
 def renewed(fencepost, lock, driver, run, rows):
     """Returns the recording of a run, with all rows new or only these."""
     commit, old = commit_of(fencepost), recordings.read(lock).get(run["name"])
-    known = [name_of(row) for part in PARTS for row in old[part]] if old else []
-    if unknown := set(rows) - set(known):
-        sys.exit(f"{lock}, {run['name']}: the recording has no row {', '.join(unknown)} (it has: {', '.join(known)})")
+    if rows and not old:
+        sys.exit(f"{lock}, {run['name']}: there is no recording yet, so record the whole run")
     new = running.measure(fencepost, lock, driver, run, rows)
     # Two holders without lost data are not judged if another margin loses data. So `try` has to search that one too.
     losing = [row["fault"] for row in old["margins"] if row["lost_data_ms"] is not None] if rows else []
@@ -59,7 +58,8 @@ def renewed(fencepost, lock, driver, run, rows):
     if new["sha1"] != old["sha1"]:
         sys.exit(f"{lock}, {run['name']}: the program has changed, so record the whole run")
     if missing := set(rows) - {name_of(row) for part in PARTS for row in new[part]}:
-        sys.exit(f"{lock}, {run['name']}: `try` has no result {', '.join(missing)}, so record the whole run")
+        known = ", ".join(name_of(row) for part in PARTS for row in old[part])
+        sys.exit(f"{lock}, {run['name']}: `try` has no result {', '.join(missing)} (the recording has: {known})")
     return recordings.with_rows(old, new)
 
 

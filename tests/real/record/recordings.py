@@ -47,6 +47,5 @@ def text(driver, recorded):
 
 
 def with_rows(old, new):
-    """Returns an old recording with the rows of a new one that has only some."""
-    rows = {name_of(row): row for part in PARTS for row in new[part]}
-    return old | {part: [rows.get(name_of(row), row) for row in old[part]] for part in PARTS}
+    """Returns an old recording with the rows of a new one that has only some. A row that it lacks comes last."""
+    return old | {part: list({name_of(row): row for row in old[part] + new[part]}.values()) for part in PARTS}

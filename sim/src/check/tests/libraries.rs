@@ -315,3 +315,10 @@ fn a_write_that_compares_the_key_in_etcd_needs_a_linearizable_read() {
                  lock.serializable_reads=true";
     assert_cured("etcd", stale, "follower-behind", Level::LosesData, "data in etcd");
 }
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_lock_that_needs_all_servers_is_stuck_while_one_stays_down() {
+    assert_eq!(case_on("redisson-multilock", "", "work=1s", "server-down"), Level::GetsStuck);
+    assert_eq!(case_on("redsync", "independent", "work=1s", "server-down"), Level::Holds);
+}

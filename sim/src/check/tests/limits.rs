@@ -198,3 +198,16 @@ fn no_drawn_fault_on_the_way_to_the_store_makes_a_write_later_than_its_limit() {
         );
     }
 }
+
+#[test]
+fn a_list_that_lets_no_server_die_rules_out_a_server_that_stays_down() {
+    for (list, is_out) in [
+        ("server-killed=never,server-power-loss=never", true),
+        ("master-dies=never", true),
+        ("everyday", true),
+        ("server-killed=never,long-outage=never", false),
+    ] {
+        let assumed: Assumed = list.parse().unwrap();
+        assert_eq!(assumed.never.contains("server-down"), is_out, "{list}");
+    }
+}

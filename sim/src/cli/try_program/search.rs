@@ -4,14 +4,14 @@ use std::io::Write as _;
 use std::num::NonZeroUsize;
 use std::ops::Range;
 use std::os::unix::net::UnixStream;
-use std::sync::atomic::{AtomicU64, Ordering};
 
 use fencepost::check::Assumed;
 use fencepost::judge::Level;
 use fencepost::trial::{self, Scope, Settings, Trial, Trials, Workers};
 use miette::{IntoDiagnostic as _, Report};
 
-use super::{Arguments, Ending, Faults, TrialFormat, announce, output, plans, replay, spinner};
+use super::progress::{announce, spinner, with_reports};
+use super::{Arguments, Ending, Faults, TrialFormat, output, plans, replay};
 
 /// A search that has had its first run.
 pub struct Search<'s> {
@@ -53,8 +53,16 @@ impl Search<'_> {
         self.watched(|workers| workers.verdict(first, scope, assumed))?.into_diagnostic()
     }
 
+    pub fn after_named(&self, first: &Trial) -> Result<Trial, Report> {
+        self.watched(|workers| workers.after_named(first, self.arguments.stock.is_none()))?
+            .into_diagnostic()
+    }
+
     pub fn explain(&self, trial: &mut Trial) -> Result<(), Report> {
-        self.watched(|workers| workers.explain(trial))
+        self.watched(|workers| match self.arguments.plan {
+            Some(_) => workers.explain_saved(trial),
+            None => workers.explain(trial),
+        })
     }
 
     pub fn margins(
@@ -82,22 +90,18 @@ impl Search<'_> {
     fn watched<T>(&self, work: impl FnOnce(&Workers<'_>) -> T) -> Result<T, Report> {
         let line = spinner("try")?;
         let cores = std::thread::available_parallelism().ok().filter(|_| !self.shares_files);
-        let told = AtomicU64::new(0);
-        let on_progress = |status: &str| {
-            // A service can take minutes, and a log of CI has no terminal.
-            let minute = line.elapsed().as_secs() / 60;
-            let is_slow = self.settings.load.is_some() || !self.arguments.with.is_empty();
-            if is_slow && line.is_hidden() && told.fetch_max(minute, Ordering::Relaxed) < minute {
-                let _ = writeln!(std::io::stderr(), "minute {minute}: {status}");
-            }
-            line.set_message(status.to_owned());
-        };
-        let result = work(&Workers {
-            trials: self.trials,
-            jobs: self.arguments.jobs.or(cores).unwrap_or(NonZeroUsize::MIN),
-            stop: self.stop,
-            on_progress: &on_progress,
-            on_failure: &|failure| announce(&line, failure),
+        let on_progress = |status: &str| line.set_message(status.to_owned());
+        let result = with_reports(&line, || {
+            work(&Workers {
+                trials: self.trials,
+                jobs: self.arguments.jobs.or(cores).unwrap_or(NonZeroUsize::MIN),
+                stop: self.stop,
+                on_progress: &on_progress,
+                on_failure: &|failure| {
+                    announce(&line, failure);
+                    on_progress(failure);
+                },
+            })
         });
         line.finish_and_clear();
         Ok(result)

@@ -209,10 +209,8 @@ impl LockTracker {
         facts: Facts,
         place: LockHome,
         waits: Vec<(usize, Option<usize>)>,
-        leases: BTreeMap<String, log::ItemLease>,
     ) -> LockRecord {
         LockRecord {
-            leases,
             waits,
             last,
             name: self.lock(),

@@ -5,13 +5,12 @@
 //! lock      who has the lock        znodes    the queue of ZooKeeper
 //! steps     requests and answers    commands  whom a Redis command would free
 //! faults    what the faults did     traffic   statements with their answers
-//! items     the locks of single items, and their leases
+//! zookeeper its requests as statements
 //! reentries a lock that its copy has failed to free, and takes again
 //! ```
 
 mod commands;
 pub mod faults;
-mod items;
 pub mod lock;
 pub mod protocol;
 pub mod recorder;
@@ -20,3 +19,4 @@ pub mod scripts;
 mod steps;
 pub mod traffic;
 mod znodes;
+mod zookeeper;

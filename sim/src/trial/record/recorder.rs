@@ -12,14 +12,15 @@ use fencepost_models::shop::ShopRequest;
 use fencepost_search::{Phase, State};
 use fencepost_trial::log::{LockCommands, Observations};
 use fencepost_trial::schedule::{Activity, Transit};
+use fencepost_trial::step::Request;
 use fencepost_wire::Purpose;
 
 use super::commands::command;
-use super::items::{self, Leases};
+
 use super::lock::{Change, LockTracker};
 use super::protocol::{self, Line};
-use super::steps::{Asked, Steps, request_of};
-use super::traffic::Calls;
+use super::steps::{Steps, request_of};
+use super::traffic::{Calls, Reader};
 use crate::backends::protocol::ClientProtocol;
 use crate::trial::readable::readable;
 use crate::trial::servers::wire::Chunk;
@@ -47,7 +48,8 @@ pub struct Recorder {
     pub commands: LockCommands,
     pub observations: Observations,
     pub calls: Calls,
-    pub leases: Leases,
+    /// It follows the run only in rounds. Other runs are read at their end.
+    pub reader: Reader,
     /// What the scheduler has not heard yet.
     pub activity: Vec<Activity>,
     pub transits: Vec<Transit>,
@@ -101,7 +103,7 @@ impl Recorder {
             copies: Copies::default(),
             has_baseline,
             calls: Calls::default(),
-            leases: Leases::default(),
+            reader: Reader::default(),
             data_server: None,
         }
     }
@@ -110,7 +112,7 @@ impl Recorder {
         Self { data_server: server.cloned(), ..self }
     }
 
-    pub fn request_of(&self, message: &Message) -> Asked {
+    pub fn request_of(&self, message: &Message) -> Request {
         let mut request = request_of(self.protocol, message);
         // Otherwise the release would be no moment of its own.
         request.form.take_if(|_| self.lock.borrow().is_release_like_take(self.protocol, message));
@@ -120,9 +122,7 @@ impl Recorder {
             request.statement =
                 Some((server.clone(), fencepost_wire::Request::of_redis(words).statement));
         }
-        // With lines, the judge follows the one lock of the program.
-        let is_read = self.lock.borrow().infers_holds;
-        (request, if is_read { items::named_by(message) } else { Vec::new() })
+        request
     }
 
     /// Returns whether the line is one of the protocol.
@@ -312,9 +312,6 @@ impl Recorder {
         let (Some(note), mut lock) = (history.note_of(record), self.lock.borrow_mut()) else {
             return;
         };
-        if lock.infers_holds {
-            self.leases.hear_server(history, record, unix_time);
-        }
         self.observations.shop.has_sold_twice |=
             matches!(note, Note::WriteTaken { before, after, .. } if after >= before);
         match lock.on_note(self.protocol, (history, record), note, unix_time, &mut self.commands) {
@@ -407,18 +404,15 @@ impl Recorder {
     /// Returns whether the request is work.
     fn hear_request(&mut self, copy: usize, id: MessageId, history: &History, at: SimTime) -> bool {
         let (sent, lock, protocol) = (history.message(id), self.lock.borrow(), self.protocol);
-        let ((request, items), name) = (self.request_of(&sent.message), lock.lock());
-        if !items.is_empty() {
-            self.leases.hear_request(&sent.message);
-        }
+        let (request, name) = (self.request_of(&sent.message), lock.lock());
         let is_write = request.purpose() == Some(Purpose::Write);
         if let Some((_, statement)) = &request.statement {
-            self.observations.jobs.sent(copy, sent.connection, statement, at);
+            self.observations.statements.sent(copy, sent.connection, statement, at);
             if statement.purpose > Purpose::Session {
                 self.unnoted.statements.push((sent.from, statement.name.clone()));
             }
         }
-        self.steps.sent(copy, (request, items), sent.connection, history.name(sent.to), &lock);
+        self.steps.sent(copy, request, sent.connection, history.name(sent.to), &lock);
         if self.has_baseline {
             self.commands.all.extend(command(
                 id,
@@ -440,7 +434,7 @@ impl Recorder {
         let chunk = sent.message.get::<Chunk>();
         let (error, is_synced) =
             (chunk.and_then(Chunk::error), chunk.is_some_and(|it| it.is_synced));
-        let begins_job = self.observations.jobs.answered(
+        let begins_job = self.observations.statements.answered(
             sent.connection,
             error.as_deref().map(readable),
             is_synced,

@@ -6,18 +6,16 @@ use fencepost_trial::log::Exchange;
 use fencepost_wire::Request;
 
 use crate::world::SimTime;
-use crate::world::history::History;
 
-/// Returns the changes of keys in the simulated Redis, in the order of their times.
-pub fn changes_in(history: &History) -> Vec<(SimTime, Name)> {
-    let changes = history.notes().filter_map(|(_, record, note)| match note {
+/// Returns the key that the simulated Redis has changed, if a note says so.
+pub fn changed_key(note: &Note) -> Option<Name> {
+    match note {
         Note::KeySet { key, .. }
         | Note::KeyDeleted { key }
         | Note::MemberSet { key, .. }
-        | Note::MemberRemoved { key, .. } => Some((record.at, key.clone())),
+        | Note::MemberRemoved { key, .. } => Some(key.clone()),
         _ => None,
-    });
-    changes.collect()
+    }
 }
 
 /// Whether no key has changed while a script ran, apart from the keys that other commands have written meanwhile.

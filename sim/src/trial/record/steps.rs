@@ -1,6 +1,6 @@
 //! Records the steps of the copies.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use fencepost_models::machine::ConnectionId;
@@ -8,7 +8,7 @@ use fencepost_models::message::{Message, Sort};
 use fencepost_models::shop::ShopRequest;
 use fencepost_search::{Phase, State};
 use fencepost_trial::step::{Kind, READ, Request, Step};
-use fencepost_wire::{Mention, Purpose};
+use fencepost_wire::Purpose;
 
 use super::lock::LockTracker;
 use crate::backends::protocol::ClientProtocol;
@@ -18,9 +18,6 @@ use crate::world::SimTime;
 
 /// A request that comes later than this after the last answer follows a timer.
 const AT_ONCE: Duration = Duration::from_millis(5);
-
-/// A request, and the locks of single items that it names.
-pub type Asked = (Request, Vec<Mention>);
 
 pub fn request_of(protocol: &dyn ClientProtocol, message: &Message) -> Request {
     let name = match message {
@@ -59,8 +56,6 @@ struct Latest {
     has_loaded: bool,
     follows_timer: bool,
     unread_answers: usize,
-    /// The items that it has written, and has worked on alone since then.
-    items: BTreeSet<String>,
     /// For each request, the servers that have got it in turn.
     turns: BTreeMap<Request, Vec<String>>,
 }
@@ -101,17 +96,16 @@ impl Steps {
         self.add(copy, lock.now, phase, Request::default(), lock);
     }
 
-    pub fn before(&mut self, copy: usize, (request, items): Asked, lock: &LockTracker) {
+    pub fn before(&mut self, copy: usize, request: Request, lock: &LockTracker) {
         if !request.watches_servers {
             self.add(copy, lock.now, Phase::BeforeSending, request, lock);
-            self.name_items(items);
         }
     }
 
     pub fn sent(
         &mut self,
         copy: usize,
-        (request, items): Asked,
+        request: Request,
         connection: ConnectionId,
         to: &str,
         lock: &LockTracker,
@@ -132,7 +126,7 @@ impl Steps {
         self.requests.insert(connection, self.all.len());
         self.copies.entry(copy).or_default().ask(&request, to, lock.now);
         self.add(copy, lock.now, Phase::Sent, request, lock);
-        self.name_items(items);
+
         if !is_of_shop {
             let latest = self.copies.entry(copy).or_default();
             (latest.asked, latest.server) = (lock.now, Some(to.to_owned()));
@@ -159,19 +153,6 @@ impl Steps {
         let is_it = |it: &&mut Step| it.copy == copy && it.is_to_simulated();
         if let Some(step) = self.all.iter_mut().rfind(is_it) {
             step.is_release = true;
-        }
-    }
-
-    /// Gives the last step its items.
-    fn name_items(&mut self, items: Vec<Mention>) {
-        let Some(step) = self.all.last_mut() else { return };
-        let latest = self.copies.entry(step.copy).or_default();
-        let is_named = |name: &&String| items.iter().any(|it| it.name == **name);
-        step.earlier_items = latest.items.iter().filter(is_named).cloned().collect();
-        step.items = items;
-        if step.kind.phase == Phase::Sent && step.kind.request.is_work() {
-            latest.items =
-                step.written_items().into_iter().chain(step.earlier_items.clone()).collect();
         }
     }
 
@@ -228,8 +209,6 @@ impl Steps {
             writes: self.writes,
             held_for: since(latest.granted),
             silent_for: since(latest.asked.max(latest.granted)),
-            items: Vec::new(),
-            earlier_items: Vec::new(),
         });
         &mut self.all[place]
     }

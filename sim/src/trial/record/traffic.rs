@@ -12,7 +12,7 @@ use fencepost_wire::{
     Access, Control, Decoder, Operation, Purpose, Reply, Request, Statement, Unchanged,
 };
 
-use super::scripts;
+use super::{scripts, zookeeper};
 use crate::trial::readable::readable;
 use crate::trial::servers::wire::Chunk;
 use crate::world::SimTime;
@@ -22,8 +22,8 @@ use crate::world::history::{Envelope, Event, History, MessageId};
 const MOST_ROWS: usize = 5;
 
 #[derive(Default)]
-struct Reader {
-    traffic: Traffic,
+pub struct Reader {
+    pub traffic: Traffic,
     /// The places of the requests that have not arrived, by their messages.
     on_way: BTreeMap<MessageId, Vec<usize>>,
     /// The places of the requests without a reply, on each connection.
@@ -34,66 +34,124 @@ struct Reader {
     decoders: BTreeMap<ConnectionId, Decoder>,
     /// The commands to Redis that no decoder has seen, by the places of their requests.
     commands: BTreeMap<usize, Message>,
-    /// The places of the scripts for the Redis of the run.
+    /// The places of the scripts for the Redis of the run, until their changes are known.
     scripts: Vec<usize>,
+    /// The changes of keys in the simulated Redis. A program can turn the events of a real one off.
+    changes: Changes,
+    lacks_events: bool,
+    queues_of_zookeeper: zookeeper::Queues,
+    /// The number of records that it has read.
+    seen: usize,
 }
 
-/// `changes` has those of the keys in the Redis of the run, if they are known.
-pub fn read(history: &History, copies: &[NodeId], changes: Option<&[(SimTime, Name)]>) -> Traffic {
-    let mut reader = Reader::default();
-    for record in history.records() {
-        match record.event {
-            Event::Sent(id) => {
-                let sent = history.message(id);
-                let server = if copies.contains(&sent.from) { sent.to } else { sent.from };
-                // Either side can turn to another protocol.
-                if let Some([.., Operation::Unreadable(why)]) =
-                    sent.message.get::<Chunk>().map(Chunk::operations)
-                {
-                    reader.traffic.unreadable.push((history.name(server).to_owned(), *why));
-                }
-                match copies.iter().position(|it| *it == sent.from) {
-                    Some(copy) => reader.request(copy, (id, sent), record.at),
-                    None => reader.answer(sent, record.at),
-                }
-            }
-            Event::Delivered(id) => {
-                for place in reader.on_way.remove(&id).unwrap_or_default() {
-                    reader.traffic.exchanges[place].done = Some(record.at);
-                }
-            }
-            _ => {}
-        }
+type Changes = Vec<(SimTime, Name)>;
+
+/// Returns the requests in a message of a copy.
+pub fn requests_in(message: &Message) -> Vec<Request> {
+    let request = |it: &Operation| {
+        if let Operation::Request(request) = it { Some(request.clone()) } else { None }
+    };
+    match message {
+        Message::Redis(words) => vec![Request::of_redis(words)],
+        Message::Shop(request) => vec![of_shop(*request)],
+        Message::ZooKeeper(packet) => Vec::from_iter(zookeeper::request(packet)),
+        other => other
+            .get::<Chunk>()
+            .map_or(&[][..], Chunk::operations)
+            .iter()
+            .filter_map(request)
+            .collect(),
     }
-    let exchanges = &mut reader.traffic.exchanges;
-    // A program can turn the events of a real Redis off.
-    let sets_events =
-        |it: &Exchange| it.request.parameters.iter().any(|it| it == "notify-keyspace-events");
-    if let Some(changes) = changes.filter(|_| !exchanges.iter().any(sets_events)) {
-        for place in reader.scripts {
-            exchanges[place].is_idle_script = scripts::is_idle(exchanges, place, changes);
-        }
-    }
-    reader.traffic
 }
 
 impl Reader {
-    fn request(&mut self, copy: usize, (id, sent): (MessageId, &Envelope), at: SimTime) {
-        let mut requests = match &sent.message {
-            Message::Redis(words) => vec![Request::of_redis(words)],
-            Message::Shop(request) => vec![of_shop(*request)],
-            _ => Vec::new(),
-        };
-        for operation in sent.message.get::<Chunk>().map_or(&[][..], Chunk::operations) {
-            if let Operation::Request(request) = operation {
-                requests.push(request.clone());
+    /// Reads the new records. If the run has a real Redis, `of_real` has the changes of its keys as far as they are known.
+    pub fn follow(
+        &mut self,
+        history: &History,
+        copies: &[NodeId],
+        of_real: Option<Option<&[(SimTime, Name)]>>,
+        now: SimTime,
+    ) {
+        for record in
+            &history.records()[std::mem::replace(&mut self.seen, history.records().len())..]
+        {
+            match record.event {
+                Event::Sent(id) => {
+                    let sent = history.message(id);
+                    match copies.iter().position(|it| *it == sent.from) {
+                        Some(copy) => {
+                            self.request(copy, (id, sent), history.name(sent.to), record.at)
+                        }
+                        None if sent.message.get::<Chunk>().is_some() => {
+                            self.note_answer(sent, record.at)
+                        }
+                        None => self.answer(sent, record.at),
+                    }
+                }
+                Event::Delivered(id) => self.deliver(id, history, copies, record.at),
+                Event::Noted(note) => self
+                    .changes
+                    .extend(scripts::changed_key(history.note(note)).map(|it| (record.at, it))),
+                _ => {}
             }
         }
+        let (changes, exchanges) = (
+            of_real.unwrap_or(Some(&self.changes)).filter(|_| !self.lacks_events),
+            &mut self.traffic.exchanges,
+        );
+        let ended =
+            Vec::from_iter(self.scripts.extract_if(.., |it| {
+                exchanges[*it].is_answered && exchanges[*it].done < Some(now)
+            }));
+        for place in ended {
+            exchanges[place].is_idle_script =
+                changes.is_some_and(|it| scripts::is_idle(exchanges, place, it));
+        }
+    }
+
+    fn deliver(&mut self, id: MessageId, history: &History, copies: &[NodeId], at: SimTime) {
+        for place in self.on_way.remove(&id).unwrap_or_default() {
+            self.traffic.exchanges[place].done = Some(at);
+        }
+        let sent = history.message(id);
+        let Some(chunk) = sent.message.get::<Chunk>() else { return };
+        let is_answer = !copies.contains(&sent.from);
+        // Either side can turn to another protocol.
+        if let [.., Operation::Unreadable(why)] = chunk.operations() {
+            self.traffic
+                .unreadable
+                .push((history.name(if is_answer { sent.from } else { sent.to }).to_owned(), *why));
+        }
+        if is_answer {
+            self.answer(sent, history.sent_at(sent));
+        }
+    }
+
+    /// A real server has sent something. What it says shows only when the client gets it.
+    fn note_answer(&mut self, sent: &Envelope, at: SimTime) {
+        for place in self.unanswered.get(&sent.connection).into_iter().flatten() {
+            let exchange = &mut self.traffic.exchanges[*place];
+            (exchange.is_answered, exchange.done) =
+                (exchange.done.is_some(), exchange.done.map(|_| at));
+        }
+    }
+
+    fn request(
+        &mut self,
+        copy: usize,
+        (id, sent): (MessageId, &Envelope),
+        server: &str,
+        at: SimTime,
+    ) {
+        let requests = requests_in(&sent.message);
         let (connection, is_of_shop) = (sent.connection, matches!(sent.message, Message::Shop(_)));
         for request in requests {
             let place = self.traffic.exchanges.len();
             if matches!(sent.message, Message::Redis(_)) {
                 self.commands.insert(place, sent.message.clone());
+                self.lacks_events |=
+                    request.parameters.iter().any(|it| it == "notify-keyspace-events");
                 self.scripts.extend(request.is_script().then_some(place));
             }
             self.on_way.entry(id).or_default().push(place);
@@ -107,6 +165,8 @@ impl Reader {
                 done: None,
                 is_of_shop,
                 is_idle_script: false,
+                server: server.to_owned(),
+                is_answered: false,
             });
         }
     }
@@ -118,6 +178,15 @@ impl Reader {
             Message::RedisReply(RedisReply::Push(_)) => return,
             Message::RedisReply(reply) => of_redis(reply),
             Message::ShopReply(reply) => of_shop_reply(*reply),
+            Message::ZooKeeper(packet) => {
+                let request = waiting.front().map(|it| &exchanges[*it].request);
+                let Some(reply) =
+                    request.and_then(|it| self.queues_of_zookeeper.reply(sent.to, it, packet))
+                else {
+                    return;
+                };
+                reply
+            }
             Message::Bytes(bytes) => {
                 let decoder = self.decoders.entry(sent.connection).or_default();
                 for place in &*waiting {
@@ -143,7 +212,7 @@ impl Reader {
         *is_open = control.as_ref().map_or(*is_open, |it| *it == Control::Begin);
         (reply.is_in_transaction, reply.is_rolled_back) =
             (*is_open, *control == Some(Control::Commit) && reply.count == 0);
-        (exchange.reply, exchange.done) = (Some(reply), Some(at));
+        (exchange.reply, exchange.done, exchange.is_answered) = (Some(reply), Some(at), true);
     }
 }
 
@@ -160,6 +229,7 @@ fn assign(
         let answered =
             waiting.iter().take_while(|it| exchanges[**it].request.number <= reply.request).count();
         for place in waiting.drain(..answered) {
+            exchanges[place].is_answered = true;
             let is_own = exchanges[place].request.number == reply.request;
             (exchanges[place].reply, exchanges[place].done) =
                 (is_own.then(|| reply.clone()), Some(at));
@@ -240,19 +310,32 @@ pub struct Calls {
 impl Calls {
     /// A copy has read the first line of a request on a socket, or has written that of an answer.
     pub fn follow(&mut self, copy: usize, socket: u64, line: &[u8], at: SimTime) {
-        let (line, open) = (String::from_utf8_lossy(line), self.open.entry(socket).or_default());
-        let mut words = line.split_ascii_whitespace();
-        let (Some(first), Some(second)) = (words.next(), words.next()) else { return };
-        if !first.starts_with("HTTP/") {
-            // A query may have a secret.
-            let name =
-                readable(&format!("{first} {}", second.split('?').next().unwrap_or_default()));
+        let open = self.open.entry(socket).or_default();
+        if let Some(name) = call_name(line) {
             open.push_back(self.all.len());
-            self.all.push(Call { copy, at, name, answer: None });
-        } else if let Ok(status @ 200..) = second.parse() {
+            self.all.push(Call { copy, at, name, ..Call::default() });
+        } else if let Some(status @ 200..) = call_status(line) {
             open.pop_front()
                 .into_iter()
                 .for_each(|place| self.all[place].answer = Some((status, at)));
         }
     }
+}
+
+fn first_words(text: &[u8]) -> Option<[std::borrow::Cow<'_, str>; 2]> {
+    let mut words = text
+        .split(u8::is_ascii_whitespace)
+        .filter(|it| !it.is_empty())
+        .map(String::from_utf8_lossy);
+    Some([words.next()?, words.next()?])
+}
+
+/// Returns the method and the path of a request. Its query may have a secret.
+pub fn call_name(text: &[u8]) -> Option<String> {
+    let [method, target] = first_words(text).filter(|it| !it[0].starts_with("HTTP/"))?;
+    Some(readable(&format!("{method} {}", target.split('?').next()?)))
+}
+
+pub fn call_status(text: &[u8]) -> Option<u16> {
+    first_words(text)?[1].parse().ok()
 }

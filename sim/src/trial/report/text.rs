@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use anstyle::{AnsiColor, Style};
 use fencepost_faults::show;
-use fencepost_trial::check::has_nothing_to_judge;
+use fencepost_trial::check::{VERIFY, has_nothing_to_judge, is_advice};
 use fencepost_trial::log::{CopyReport, End};
 use fencepost_trial::time::Time;
 
@@ -22,30 +22,23 @@ use crate::writing::words;
 /// A copy that has the lock for this long at the end of a run will not give it back.
 const LONG_HOLD: Duration = Duration::from_secs(5);
 
-/// The rows of a short timeline.
-const FEW_ROWS: usize = 18;
-
-/// Returns the cause, the timeline, the verdict and the command `replay`.
+/// Returns the report, which ends with the command `replay`. With `is_full`, it also has the timeline and the measures.
 #[doc(hidden)]
 pub fn text(trial: &Trial, replay: &str, is_full: bool, colour: bool, width: usize) -> String {
     written(colour, width, |painter| {
         painter.paragraph("", Style::new().bold(), &trial.scenario.title)?;
-        causes(painter, trial)?;
-        painter.paragraph("", Style::new().dimmed(), &setting(trial))?;
-        painter.end_line()?;
-        // No single run explains why a search has passed. A collision has all that the timeline would show.
-        let is_explained = trial.context.collision.as_ref().is_some_and(|it| it.mistake.is_some());
-        let has_run =
-            is_full || !is_explained && (trial.context.extent.is_none() || trial.has_failed());
-        if has_run {
-            parts::write_timeline(painter, &trial.outcome, (!is_full).then_some(FEW_ROWS))?;
+        story(painter, trial)?;
+        if is_full {
+            painter.paragraph("", Style::new().dimmed(), &setting(trial))?;
+            painter.end_line()?;
+            parts::write_timeline(painter, &trial.outcome, None)?;
             painter.end_line()?;
         }
-        verdict(painter, trial)?;
-        if is_full || trial.context.groups.is_empty() {
+        verdict(painter, trial, is_full)?;
+        if is_full {
             measures(painter, trial)?;
         }
-        remarks(painter, trial)?;
+        remarks(painter, trial, is_full)?;
         let replay: String = replay.chars().map(printable).collect();
         painter.plain(&format!("{}{replay}\n", label("replay")))
     })
@@ -55,26 +48,31 @@ pub fn text(trial: &Trial, replay: &str, is_full: bool, colour: bool, width: usi
 /// that failed.
 pub fn closing(trial: &Trial) -> String {
     written(false, PAGE_WIDTH, |painter| {
-        causes(painter, trial)?;
-        verdict(painter, trial)?;
-        remarks(painter, trial)
+        story(painter, trial)?;
+        verdict(painter, trial, true)?;
+        remarks(painter, trial, true)
     })
 }
 
-fn causes<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Result {
-    if let Some(collision) = &trial.context.collision {
-        painter.paragraph("", trial.level().style().bold(), &collision.summary)?;
-        painter.plain(&format!("\n{}\n\n", table(collision, painter.width).join("\n")))?;
-        if let Some(fix) = collision.fix {
-            painter.paragraph("", Style::new().bold(), &format!("Fix: {fix}."))?;
-            painter.end_line()?;
-        }
+/// Writes what went wrong, the two jobs, what `--verify` said, and the fix.
+fn story<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Result {
+    let collision = trial.context.collision.as_ref();
+    for sentence in collision.map(|it| &it.summary).into_iter().chain(&trial.context.causes) {
+        painter.paragraph("", trial.level().style().bold(), sentence)?;
     }
-    trial
-        .context
-        .causes
-        .iter()
-        .try_for_each(|it| painter.paragraph("", trial.level().style().bold(), it))
+    painter.end_line()?;
+    if let Some(collision) = collision {
+        painter.plain(&format!("{}\n\n", table(collision, painter.width).join("\n")))?;
+    }
+    if trial.outcome.verdict.first(VERIFY).is_some() {
+        verification(painter, trial)?;
+        painter.end_line()?;
+    }
+    if let Some(fix) = collision.and_then(|it| it.fix) {
+        painter.paragraph("", Style::new().bold(), &format!("Fix: {fix}."))?;
+        painter.end_line()?;
+    }
+    Ok(())
 }
 
 /// Names the kind of time, with the reason for it.
@@ -110,6 +108,9 @@ pub fn complaint(trial: &Trial) -> Option<(String, String)> {
         _ => String::new(),
     };
     let message = match failed {
+        Some(copy) if log.lock.is_asked || log.shows_data() => {
+            format!("{} before fencepost had anything to judge", ending(copy))
+        }
         Some(copy) => format!("{} before a copy had the lock", ending(copy)),
         None => {
             format!("no copy printed `fencepost: acquired`{within}, so there is nothing to judge")
@@ -201,12 +202,16 @@ pub fn headline(trial: &Trial) -> &'static str {
             "No data was lost, although the lock did not keep the copies apart."
         }
         Level::Overlaps => "The lock did not keep the copies apart. Nothing judged the data.",
+        Level::GetsStuck if trial.log().plan.rounds().is_some() => {
+            "The work did not go on after the fault."
+        }
         Level::GetsStuck => "A copy did not get the lock in time.",
+        _ if trial.outcome.verdict.first(VERIFY).is_some() => "`--verify` found wrong data.",
         _ => "The program lost data.",
     }
 }
 
-fn verdict<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Result {
+fn verdict<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial, is_full: bool) -> fmt::Result {
     let colour = match trial.level() {
         Level::Holds => AnsiColor::Green,
         Level::NotJudged | Level::Overlaps => AnsiColor::Yellow,
@@ -218,14 +223,19 @@ fn verdict<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Result
         style,
         &format!("{}: {}", trial.level(), headline(trial)),
     )?;
-    let groups = trial.context.groups.iter().map(|it| {
+    // One group has the level of the whole.
+    let judged = trial.context.groups.iter().filter(|it| is_full || it.level != Level::NotJudged);
+    let has_several = judged.clone().count() > 1;
+    let groups = judged.filter(|_| has_several).map(|it| {
         match it.cause.as_ref().filter(|cause| trial.doubts.iter().all(|it| it.cause != **cause)) {
             Some(cause) => format!("{}: {} ({cause})", it.name, it.level),
             None => format!("{}: {}", it.name, it.level),
         }
     });
     list(painter, "groups", &groups.collect::<Vec<_>>())?;
-    list(painter, "tried", trial.context.extent.as_slice())?;
+    if is_full || !trial.has_failed() {
+        list(painter, "tried", trial.context.extent.as_slice())?;
+    }
     if !trial.has_failed() {
         list(
             painter,
@@ -233,12 +243,23 @@ fn verdict<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Result
             &evidence(&trial.context.evidence, trial.context.extent.is_some()),
         )?;
     }
-    for doubt in &trial.doubts {
+    if !trial.has_failed() {
+        verification(painter, trial)?;
+        list(painter, "not tried", &not_tried(trial))?;
+    }
+    for doubt in trial.doubts.iter().filter(|_| is_full || !trial.has_failed()) {
         painter.paragraph(&label("untested"), plain, &doubt.cause)?;
         painter.paragraph(&label("next step"), plain, &doubt.next_step)?;
     }
     let verdict = &trial.outcome.verdict;
-    if !verdict.violations.is_empty() {
+    // The story has told these already.
+    let is_told = |kind: &ViolationKind| {
+        !is_full
+            && (*kind == VERIFY
+                || trial.context.collision.is_some() && trial.level() == Level::LosesData)
+    };
+    let kinds = Vec::from_iter(verdict.kinds().into_iter().filter(|it| !is_told(it)));
+    if verdict.kinds().iter().any(|it| is_full || *it != VERIFY) {
         let accepted = if trial.has_failed() { "" } else { ", which you accept" };
         painter.paragraph(
             &label("result"),
@@ -246,7 +267,7 @@ fn verdict<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Result
             &format!("violated: {}{accepted}", words::kinds(&verdict.kinds())),
         )?;
     }
-    for first in verdict.kinds().into_iter().filter_map(|kind| verdict.first(kind)) {
+    for first in kinds.into_iter().filter_map(|kind| verdict.first(kind)) {
         let times = match verdict.violations.iter().filter(|one| one.kind == first.kind).count() {
             1 => format!("once, at {}", first.at),
             number => format!("{number} times, first at {}", first.at),
@@ -254,13 +275,37 @@ fn verdict<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Result
         painter.paragraph(&label(""), style, &format!("✖ {}: {times}", first.kind))?;
         painter.paragraph(&format!("{}  ", label("")), plain, &first.detail)?;
     }
+    Ok(())
+}
+
+/// Returns what a pass says nothing about.
+fn not_tried(trial: &Trial) -> Vec<String> {
+    let open = trial
+        .context
+        .groups
+        .iter()
+        .filter(|it| it.level == Level::NotJudged && trial.is_conclusive());
+    let open = Vec::from_iter(open);
+    let groups = open.chunk_by(|one, next| one.cause == next.cause).map(|same| {
+        let names = Vec::from_iter(same.iter().map(|it| it.name)).join(" and ");
+        format!("{names}: {}", same[0].cause.as_deref().unwrap_or_default())
+    });
+    let by_name = !trial.context.groups.is_empty() && trial.time == Time::Virtual;
+    groups
+        .chain(by_name.then(|| {
+            "a deploy and a call that hangs: run `--faults sigterm,no-answer` too".to_owned()
+        }))
+        .collect()
+}
+
+fn verification<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Result {
     let Some(verification) = &trial.verification else { return Ok(()) };
     let result = if verification.passed {
         "passed".to_owned()
     } else {
         format!("failed with {}", verification.ended)
     };
-    painter.paragraph(&label("verify"), plain, &result)?;
+    painter.paragraph(&label("verify"), Style::new(), &result)?;
     quote(painter, verification.output.iter().map(String::as_str))
 }
 
@@ -279,33 +324,51 @@ fn measures<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Resul
     list(painter, "waits", &waits)?;
     let faults: Vec<String> = match &trial.outcome.plan[..] {
         [] => vec!["none".to_owned()],
-        plan => plan.iter().map(ToString::to_string).collect(),
+        plan => {
+            let is_held_back = |place| {
+                trial.log().run.faults.get(place).is_some_and(|it| trial.log().is_hold_back(it))
+            };
+            plan.iter()
+                .enumerate()
+                .filter(|it| !is_held_back(it.0))
+                .map(|it| it.1.to_string())
+                .collect()
+        }
     };
     list(painter, "faults", &faults)
 }
 
-fn remarks<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Result {
-    list(painter, "time", &[time(trial.time, trial.time_reason.as_deref())])?;
-    list(painter, "date", &[trial.date().to_string()])?;
-    let ended: Vec<String> = trial.copies.iter().map(ending).collect();
-    list(painter, "copies", &[ended.join("; ")])?;
+fn remarks<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial, is_full: bool) -> fmt::Result {
+    if is_full || trial.time == Time::Real {
+        list(painter, "time", &[time(trial.time, trial.time_reason.as_deref())])?;
+    }
+    if is_full {
+        list(painter, "date", &[trial.date().to_string()])?;
+        let ended: Vec<String> = trial.copies.iter().map(ending).collect();
+        list(painter, "copies", &[ended.join("; ")])?;
+    }
     let kinds =
         trial.copies.chunks(trial.settings.copies.into()).skip(1).zip(&trial.settings.workers);
     let workers = kinds.map(|(copies, script)| {
         let names: Vec<&str> = copies.iter().map(|it| it.name.as_str()).collect();
         format!("{}: {}", names.join(", "), readable(&script.to_string_lossy()))
     });
-    list(painter, "workers", &workers.collect::<Vec<_>>())?;
+    if is_full || trial.has_failed() {
+        list(painter, "workers", &workers.collect::<Vec<_>>())?;
+    }
     let kept = never_released(trial).into_iter().map(|hold| {
         let (name, lock) =
             (trial.outcome.run.history.name(hold.node), plain(&hold.lock.to_string()));
         format!("{name} got {lock} at {} and never gave it back", hold.from)
     });
-    list(painter, "kept", &kept.collect::<Vec<_>>())?;
-    if trial.end == End::Limit {
+    if is_full || trial.level() == Level::GetsStuck && trial.context.collision.is_none() {
+        list(painter, "kept", &kept.collect::<Vec<_>>())?;
+    }
+    if trial.end == End::Limit && !trial.log().lacks_holds() {
         painter.paragraph(&label("end"), Style::new(), "the time was up (`--limit`)")?;
     }
-    for warning in &trial.warnings {
+    for warning in trial.warnings.iter().filter(|it| is_full || !is_advice(it, trial.has_failed()))
+    {
         painter.paragraph(&label("warning"), AnsiColor::Yellow.on_default(), warning)?;
     }
     for copy in trial.copies.iter().filter(|copy| copy.failed) {

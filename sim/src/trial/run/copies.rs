@@ -72,6 +72,11 @@ impl CopyProcess {
         self.process.iter().filter_map(Process::control).for_each(Control::wake);
     }
 
+    /// Sends SIGTERM to its first process, as a container's runtime does.
+    pub fn terminate(&self) {
+        self.process.iter().filter_map(Process::control).for_each(Control::terminate);
+    }
+
     pub fn take_tcp_timers(&self) -> Vec<fencepost_supervisor::TcpTimers> {
         self.process
             .iter()

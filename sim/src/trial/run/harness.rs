@@ -1,6 +1,7 @@
 //! The parts that connect the real copies of a program with the simulated servers and the shop.
 
 use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
 use std::os::unix::net::UnixStream;
 use std::rc::Rc;
 use std::time::Duration;
@@ -8,12 +9,13 @@ use std::time::Duration;
 use fencepost_models::machine::NodeId;
 use fencepost_models::shop::ShopRequest;
 use fencepost_trial::log::End;
-use fencepost_trial::schedule::{self, Process, Scheduler, View};
+use fencepost_trial::schedule::{self, Process, Scheduler, Unsent, View};
 
 use super::bursts::Bursts;
 use super::copies::CopyProcess;
 use super::load::Load;
 use super::ports::Ports;
+use super::proxy::Proxy;
 use super::real_time::GuardedPort;
 use super::servers::Servers;
 use super::shop::{HttpRequest, Shop};
@@ -64,6 +66,9 @@ pub struct Copies {
     pub hooks_node: Option<NodeId>,
     /// The copies that start again, and when.
     pub restarts: Vec<(usize, SimTime)>,
+    /// Only rounds have these two.
+    pub unsent: Vec<Unsent>,
+    pub proxy: Option<Proxy>,
 }
 
 pub struct ShopParts {
@@ -94,7 +99,12 @@ pub struct Stepping {
     pub has_new_fault: bool,
     /// The requests that wait until a fault has begun, or until their copy's pause is over.
     pub commands: Vec<(NodeId, Vec<ClientId>)>,
-    pub requests: Vec<HttpRequest>,
+    pub requests: Vec<(HttpRequest, Option<u64>)>,
+    /// The id of the last unsent request on each connection, and the number of all ids.
+    pub unsent_ids: BTreeMap<ClientId, u64>,
+    pub unsent_count: u64,
+    /// The copies that a round holds back.
+    pub held_copies: BTreeSet<usize>,
     /// The copies that have not run since their pause. Their timers fire before any answer to a waiting request comes.
     pub resumed: Vec<usize>,
     pub bursts: Bursts,
@@ -156,7 +166,7 @@ impl Copies {
 
     /// Returns the state of the run, as the scheduler sees it.
     pub fn view<'v>(
-        &self,
+        &'v self,
         recorder: &'v Recorder,
         load: Option<&Load>,
         world: &mut Live<'_>,
@@ -176,6 +186,9 @@ impl Copies {
             observations: &recorder.observations,
             load: load.map(|it| schedule::Load { ended: it.ended, misses_copy: it.misses_copy }),
             memory: world.history().memory(),
+            traffic: &recorder.reader.traffic,
+            unsent: &self.unsent,
+            proxy: self.proxy.as_ref().map(|it| &it.state),
         }
     }
 }

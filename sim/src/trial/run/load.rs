@@ -21,6 +21,9 @@ const OTHER_PORT: Duration = Duration::from_secs(10);
 /// A load that is held back goes on at this interval, until the next step of a copy.
 const TRICKLE: Duration = Duration::from_millis(500);
 
+/// The slowest rate that a clock can have.
+const STANDS_STILL_PPM: i32 = -999_999;
+
 pub struct Load {
     hook: Hook,
     ports: Vec<u16>,
@@ -32,6 +35,8 @@ pub struct Load {
     process: Option<Logged>,
     held_until: Option<SimTime>,
     steps: usize,
+    /// Since when its clock runs, if rounds have let it.
+    runs_since: Option<SimTime>,
     pub ended: Option<SimTime>,
     /// Whether a copy runs, and has stopped listening since the load began.
     pub misses_copy: bool,
@@ -54,6 +59,7 @@ impl Load {
             process: None,
             held_until: None,
             steps: 0,
+            runs_since: None,
             ended: None,
             misses_copy: false,
         })
@@ -118,6 +124,19 @@ impl Load {
         {
             process.follow(Event::Paused);
         }
+    }
+
+    /// Starts or stops its clock. Returns for how long that clock has run since the last call.
+    pub fn let_clock_run(&mut self, runs: bool, now: SimTime) -> Duration {
+        let Some(Logged { process, .. }) = &self.process else { return Duration::ZERO };
+        process.follow(Event::ClockDrifts { ppm: if runs { 0 } else { STANDS_STILL_PPM } });
+        let since = std::mem::replace(&mut self.runs_since, runs.then_some(now));
+        now.saturating_since(since.unwrap_or(now))
+    }
+
+    /// Lets it look at its sockets.
+    pub fn wake(&self) {
+        self.process.iter().filter_map(|it| it.process.control()).for_each(|it| it.wake());
     }
 
     pub fn look_for_copies(&mut self, do_all_run: bool, supervised: &Supervised) {

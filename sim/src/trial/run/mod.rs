@@ -7,6 +7,7 @@
 //! supervised  virtual time                  real_time   guards the user's Redis
 //! copies      their processes               lines       the order of their lines
 //! hooks       the user's commands           load        the requests to a service
+//! holding     what rounds hold back         proxy       holds the requests of the load
 //! servers     real databases as processes   relay       passes bytes between a node and its process
 //! needs       what earlier runs have shown  outside     names the servers that a run lacks
 //! shop        the shop over HTTP            store, shop_client  the shop in the simulation
@@ -18,12 +19,14 @@ mod bursts;
 mod copies;
 mod environment;
 mod harness;
+mod holding;
 pub mod hooks;
 mod lines;
 mod load;
 pub mod needs;
 pub mod outside;
 mod ports;
+mod proxy;
 pub mod real_time;
 mod relay;
 mod servers;

@@ -232,10 +232,12 @@ impl<'s> Servers<'s> {
     }
 
     /// Returns the words of these requests, in lower case.
-    pub fn take_words(&self) -> BTreeSet<String> {
-        let bytes = Vec::from_iter(self.controls().flat_map(Control::take_requests)).join(&b' ');
-        let text = String::from_utf8_lossy(&bytes).to_lowercase();
-        text.split(|c: char| !c.is_alphanumeric() && c != '_').map(str::to_owned).collect()
+    /// The first set has those of commands to Redis.
+    pub fn take_words(&self) -> [BTreeSet<String>; 2] {
+        let requests = self.controls().flat_map(Control::take_requests);
+        let (of_redis, others): (Vec<_>, Vec<_>) =
+            requests.partition(|it| it.starts_with(b"*") && it.ends_with(b"\r\n"));
+        [of_redis, others].map(|it| words_of(&it.join(&b' ')))
     }
 
     /// Fails if a server has refused a login that it will accept in the next run.
@@ -373,4 +375,10 @@ impl Server<'_> {
             if status.success() { ". Its command has to stay in the foreground" } else { "" };
         Err(failure(self.definition, &format!("{}{hint}", ended_with(status)), process))
     }
+}
+
+/// Returns the words of a request in lower case.
+pub fn words_of(bytes: &[u8]) -> BTreeSet<String> {
+    let text = String::from_utf8_lossy(bytes).to_lowercase();
+    text.split(|c: char| !c.is_alphanumeric() && c != '_').map(str::to_owned).collect()
 }

@@ -2,8 +2,10 @@
 //!
 //! So both commands have the servers of the copies, and nothing else. The history of the run ends before `--verify`.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
+use fencepost_models::message::Message;
 use fencepost_search::Phase;
 use fencepost_trial::log::{End, Host, Log, Reads, Traffic, Verification};
 use fencepost_trial::plan::Plan;
@@ -12,13 +14,13 @@ use super::environment::own_servers;
 use super::harness::{Harness, RunClock};
 use super::hooks::{Hook, Logged, PATIENCE};
 use super::needs::Application;
-use super::servers::SETTLES;
+use super::servers::{SETTLES, words_of};
 use super::waiting::POLL_INTERVAL;
 use crate::check::parts::facts;
 use crate::trial::error::TrialError;
 use crate::trial::readable::readable;
+use crate::trial::record::faults;
 use crate::trial::record::recorder::USE_REAL_REDIS;
-use crate::trial::record::{faults, scripts, traffic};
 use crate::world::history::{Event, History, Record};
 use crate::world::live::{Live, Outside};
 use crate::world::{Run, SimTime, World};
@@ -55,6 +57,8 @@ pub struct Stages<'t> {
     /// The run, once the world has gone on for `--verify`.
     run: Option<Run>,
     verification: Option<Verification>,
+    /// The words that `--verify` has sent to the Redis of the run.
+    verify_keys: BTreeSet<String>,
     harness: Harness<'t>,
 }
 
@@ -73,6 +77,7 @@ impl<'t> Stages<'t> {
             plan,
             run: None,
             verification: None,
+            verify_keys: BTreeSet::new(),
             harness,
         }
     }
@@ -92,10 +97,11 @@ impl<'t> Stages<'t> {
         harness.copies.processes.iter_mut().for_each(|copy| copy.kill(now));
         let is_load_cut_off = harness.load.as_ref().is_some_and(|it| it.ended.is_none());
         let real_changes = harness.real.as_mut().map(|it| it.changes.take());
-        let Harness { scheduler, recorder, copies, progress, .. } = harness;
+        let Harness { mut scheduler, mut recorder, copies, progress, .. } = harness;
         faults::complete(&mut run, &progress.ends);
         let (began, end) =
             (progress.began.unwrap_or(now), progress.end.unwrap_or(End::Interrupted));
+        let rounds = scheduler.take_rounds(now);
         let (made, unmade, span) = scheduler.finish(began, now, end);
         let (tracker, steps) = (recorder.lock.borrow(), recorder.steps);
         let last = tracker.snapshot(&run.history, &steps.real_server);
@@ -110,27 +116,28 @@ impl<'t> Stages<'t> {
             .any(|it| it.kind.is_renewal && it.kind.phase == Phase::Sent && !it.is_release);
         let has_lost = recorder.observations.shop.has_sold_twice
             || self.verification.as_ref().is_some_and(|it| !it.passed);
-        let is_read = has_lost || self.plan.series().is_none() || self.plan.is_saved();
-        let read = if is_read {
-            let changes = real_changes.unwrap_or_else(|| Some(scripts::changes_in(&run.history)));
-            traffic::read(&run.history, &copies.nodes, changes.as_deref())
-        } else {
-            Traffic::default()
-        };
+        // The report of a stuck lock shows the job that has left it.
+        let is_stuck = made.last().is_some_and(|it| it.has_blocked() || it.aftermath.is_locked_out);
+        if has_lost || is_stuck || self.plan.series().is_none() || self.plan.is_saved() {
+            let of_real = real_changes.as_ref().map(Option::as_deref);
+            recorder.reader.follow(&run.history, &copies.nodes, of_real, now + ARRIVAL);
+        }
+        let mut read = recorder.reader.traffic;
+        read.calls.extend(recorder.calls.all.into_iter().filter(|_| self.plan.rounds().is_none()));
         let waits = tracker.waits(recorder.protocol, &run.history);
         Ok(Log {
-            traffic: Traffic { calls: recorder.calls.all, is_load_cut_off, ..read },
+            traffic: Traffic { is_load_cut_off, ..read },
             plan: self.plan.clone(),
             run,
             steps: steps.all,
             made,
+            rounds,
             unmade,
             lock: tracker.record(
                 last,
                 facts(&scenario, is_renewed),
                 scenario.judge_settings().locks,
                 waits,
-                recorder.leases.all(),
             ),
             observations: recorder.observations,
             copies: copies.processes.into_iter().map(|it| it.report()).collect(),
@@ -167,10 +174,16 @@ impl<'t> Stages<'t> {
             needs.get().usual_port = Some(port);
         }
         let sources = supervised.supervisor().sources();
+        let [verify_keys, verify_words] =
+            self.harness.databases.as_ref().map(|it| it.take_words()).unwrap_or_default();
         let has_written_files = supervised.supervisor().has_written_files();
         Host {
             has_written_files,
-            verify_words: self.harness.databases.iter().flat_map(|it| it.take_words()).collect(),
+            verifies_file: sources.is_some_and(|it| {
+                it.has_written_file || it.has_changed_file && !it.has_peer && has_written_files
+            }),
+            verify_words,
+            verify_keys: &verify_keys | &self.verify_keys,
             verify_reads: sources
                 .map(|it| Reads { server: it.has_peer, changed_file: it.has_changed_file }),
             closed_ports: supervised.refusals(settings),
@@ -318,6 +331,16 @@ impl Outside for Stages<'_> {
             None => self.harness.hear(history, records),
             Some(_) => self.harness.hear_servers(history, records),
         }
+        for record in records
+            .iter()
+            .filter(|it| self.run.is_some() && Some(it.node) == self.harness.copies.hooks_node)
+        {
+            if let Event::Sent(id) = record.event
+                && let Message::Redis(words) = &history.message(id).message
+            {
+                self.verify_keys.extend(words.iter().flat_map(|it| words_of(it)));
+            }
+        }
         if let Some(error) = self.refusal(history, records) {
             let problem = format!("needs more than the model has ({error}). {USE_REAL_REDIS}");
             self.harness.fail(TrialError::Command { option: self.option(), problem });
@@ -351,8 +374,11 @@ impl Harness<'_> {
             processes.iter_mut().for_each(|copy| copy.kill(now));
         }
         // A load may fail because of a fault.
-        let failure =
-            self.load.as_mut().and_then(|it| it.finish().err()).filter(|_| run.faults.is_empty());
+        let failure = self
+            .load
+            .as_mut()
+            .and_then(|it| it.finish().err())
+            .filter(|_| run.faults.is_empty() && self.copies.proxy.is_none());
         self.progress.error.take().or(failure).map_or(Ok(()), Err)
     }
 

@@ -9,6 +9,7 @@ use fencepost_trial::schedule::{Activity, Command};
 use super::harness::Harness;
 use super::shop::HttpRequest;
 use crate::serve::gateway::ClientId;
+use crate::trial::record::traffic::requests_in;
 use crate::world::RunError;
 use crate::world::live::Live;
 
@@ -25,9 +26,15 @@ impl Harness<'_> {
 
     /// Carries out the scheduler's commands. No other code begins or ends a fault.
     pub(super) fn schedule(&mut self, activity: &[Activity], world: &mut Live<'_>) {
+        if self.scheduler.waits().is_some() {
+            let of_real = self.real.as_ref().map(|it| it.changes.as_deref());
+            self.recorder.reader.follow(world.history(), &self.copies.nodes, of_real, world.now());
+        }
         let transits = std::mem::take(&mut self.recorder.transits);
         let view = self.copies.view(&self.recorder, self.load.as_ref(), world);
-        if !self.scheduler.turn(activity, &transits, &view) {
+        let has_commands = self.scheduler.turn(activity, &transits, &view);
+        self.hold_copies();
+        if !has_commands {
             return;
         }
         for command in self.scheduler.commands.take() {
@@ -41,6 +48,7 @@ impl Harness<'_> {
                     world.end_fault(fault);
                     self.progress.ends.push((fault, world.now()));
                 }
+                other => self.obey_round(&other, world),
             }
         }
         let late = self.scheduler.late_copy().map(|it| self.copies.nodes[it]);
@@ -57,15 +65,19 @@ impl Harness<'_> {
     ) -> Vec<HttpRequest> {
         for http in new {
             let request = self.recorder.request_of(&Message::Shop(http.request));
-            self.note_escape(&http, request.0.is_order());
+            self.note_escape(&http, request.is_order());
             self.recorder.steps.before(http.copy, request, &self.recorder.lock.borrow());
-            self.stepping.requests.push(http);
+            let requests =
+                self.scheduler.waits().map(|_| requests_in(&Message::Shop(http.request)));
+            let id = requests.and_then(|it| self.add_unsent(http.copy, "store", it, world));
+            self.stepping.requests.push((http, id));
         }
         self.schedule_faults(world);
         let all = std::mem::take(&mut self.stepping.requests).into_iter();
-        let (waiting, free) = all.partition(|it| self.must_wait(it.copy));
+        let (waiting, free): (_, Vec<_>) =
+            all.partition(|it| self.must_wait(it.0.copy) || !self.lets_go(it.1));
         self.stepping.requests = waiting;
-        free
+        free.into_iter().map(|it| it.0).collect()
     }
 
     fn note_escape(&mut self, http: &HttpRequest, is_order: bool) {
@@ -91,15 +103,32 @@ impl Harness<'_> {
                 let request = self.recorder.request_of(message);
                 self.recorder.steps.before(copy, request, &self.recorder.lock.borrow());
                 self.recorder.note_activity(copy, self.stepping.polled);
+                let requests = self
+                    .scheduler
+                    .waits()
+                    .map(|_| requests_in(message))
+                    .zip(gateway.server_of(*id));
+                drop(gateway);
+                let unsent = requests.and_then(|(it, server)| {
+                    self.add_unsent(copy, world.history().name(server), it, world)
+                });
+                self.stepping.unsent_ids.extend(unsent.map(|it| (*id, it)));
             }
         }
         if !new.is_empty() {
             self.schedule(&[], world);
         }
         let all = std::mem::take(&mut self.stepping.commands).into_iter().chain(new);
-        let (waiting, free) = all.partition(|it| {
+        let (mut waiting, mut free): (Vec<_>, Vec<_>) = all.partition(|it| {
             self.recorder.lock.borrow().copy(it.0).is_some_and(|copy| self.must_wait(copy))
         });
+        for (node, ids) in &mut free {
+            let held = Vec::from_iter(
+                ids.extract_if(.., |it| !self.lets_go(self.stepping.unsent_ids.get(it).copied())),
+            );
+            waiting.extend((!held.is_empty()).then_some((*node, held)));
+        }
+        free.retain(|it| !it.1.is_empty());
         self.stepping.commands = waiting;
         free
     }

@@ -37,6 +37,7 @@ impl Harness<'_> {
                 // The requests are read first, so that each line printed before a request has arrived too.
                 requests = self.shop.http.requests(&mut |stream| self.links.sockets.watch(stream));
                 self.read_copies(world);
+                self.exchange_with_load(world);
                 self.stepping.turn = Turn::After;
             }
         }
@@ -130,7 +131,8 @@ impl Harness<'_> {
         let senders = self.links.gateway.borrow_mut().take_senders();
         let mut senders = self.admit_commands(senders, world);
         if self.scheduler.admits_only_holders() {
-            let (lock, jobs) = (self.recorder.lock.borrow(), &self.recorder.observations.jobs);
+            let (lock, jobs) =
+                (self.recorder.lock.borrow(), &self.recorder.observations.statements);
             senders.retain(|it| {
                 lock.copy(it.0).is_some_and(|it| lock.holds(it) || jobs.has_written(it))
             });
@@ -142,13 +144,18 @@ impl Harness<'_> {
     }
 
     /// A server that is down refuses connections. So does a host without power: a client whose
-    /// connection is accepted takes the host for alive, and looks for no new master.
+    /// connection is accepted takes the host for alive, and looks for no new master. RedLock has no master to look
+    /// for, and a refusal would hide a missing time-out. So the silent host of `server-down` accepts, and never answers.
     pub(super) fn update_listeners(&mut self, world: &mut Live<'_>) {
-        let links = &mut self.links;
+        let (links, is_silent) = (&mut self.links, self.scheduler.keeps_server_down());
         for copy in 0..self.copies.nodes.len() {
             for (server, node) in links.servers.iter().enumerate() {
                 let listener = copy * links.servers.len() + server;
-                let is_dead = matches!(world.health(*node), Health::Down | Health::Dark);
+                let is_dead = match world.health(*node) {
+                    Health::Down => true,
+                    Health::Dark => !is_silent,
+                    _ => false,
+                };
                 // After a failure, the next turn tries again.
                 let _ = links.sockets.set_listening(listener, !is_dead);
                 if is_dead {
@@ -180,6 +187,10 @@ impl Harness<'_> {
                 self.copies.processes[copy].variables()
             );
             return Err(TrialError::Command { option: "load", problem });
+        }
+        if let Some((proxy, waits)) = self.copies.proxy.as_mut().zip(self.scheduler.waits()) {
+            proxy.state.clock += load.let_clock_run(waits.needs_load, now);
+            return Ok(());
         }
         match self.scheduler.load_pace(load.misses_copy, steps, now) {
             LoadPace::Stopped => load.stop(now),
@@ -243,7 +254,9 @@ impl Harness<'_> {
     }
 
     fn follow(&mut self, copy: usize, record: &Record) {
-        self.copies.processes[copy].follow(record.event);
+        if record.event != Event::Resumed || !self.stepping.held_copies.contains(&copy) {
+            self.copies.processes[copy].follow(record.event);
+        }
         match record.event {
             Event::Paused => self.recorder.pause(copy, self.clock.now()),
             Event::Resumed if self.scheduler.lets_timers_fire() => self.stepping.resumed.push(copy),
@@ -252,6 +265,7 @@ impl Harness<'_> {
                 self.links.gateway.borrow_mut().reset_all(record.node);
                 self.shop.clients.borrow_mut()[copy].clear();
                 self.copies.restarts.retain(|it| it.0 != copy);
+                self.copies.unsent.retain(|it| it.copy != copy);
             }
             Event::Started { incarnation: 1.. } => self.copies.restarts.push((copy, record.at)),
             _ => {}

@@ -24,6 +24,7 @@ use super::hooks::Hook;
 use super::load::Load;
 use super::needs::Application;
 use super::ports::{self, Ports};
+use super::proxy::Proxy;
 use super::real_time::GuardedPort;
 use super::servers::{Servers, prepare};
 use super::shop::Shop;
@@ -189,20 +190,27 @@ impl Means<'_> {
             all
         };
         let hooks_shop = shop.address(count)?;
-        let hook = |name, script: &Option<OsString>| {
+        let proxy = plan
+            .rounds()
+            .and(settings.load.as_ref())
+            .map(|_| Proxy::open(settings.copies))
+            .transpose()?;
+        let hook = |name, script: &Option<OsString>, routes: Vec<(u16, u16)>| {
             let script = script.as_ref()?;
             let variables = Environment::of_hooks(
                 application,
                 &simulated(count),
                 ports.shop_as_seen(hooks_shop),
             );
-            let launcher = launcher(name, ports.simulated_routes(count, hooks_shop), None);
+            let launcher =
+                launcher(name, [ports.simulated_routes(count, hooks_shop), routes].concat(), None);
             Some(Hook::new(script, &variables, launcher))
         };
-        let setup = hook("`--setup`", &settings.setup)
+        let setup = hook("`--setup`", &settings.setup, Vec::new())
             .filter(|_| prepared.is_none_or(|it| it.repeats_setup));
-        let verify = hook("`--verify`", &settings.verify);
-        let load = match (hook("`--load`", &settings.load), &clock) {
+        let verify = hook("`--verify`", &settings.verify, Vec::new());
+        let routes = proxy.as_ref().map(Proxy::routes).transpose()?.unwrap_or_default();
+        let load = match (hook("`--load`", &settings.load, routes), &clock) {
             (Some(hook), RunClock::Virtual(supervised)) => {
                 Some(Load::new(hook, settings, supervised)?)
             }
@@ -226,17 +234,24 @@ impl Means<'_> {
         let processes = processes.collect::<Result<_, TrialError>>()?;
         let harness = Harness {
             scheduler: Scheduler::new(self.given, plan, time),
-            recorder: Recorder::new(protocol, nodes.clone(), wiring.lock, plan.series().is_some())
-                .reading_commands(
-                    self.given
-                        .servers
-                        .facts
-                        .servers
-                        .first()
-                        .filter(|_| plan.reading.reads_commands),
-                ),
+            recorder: Recorder::new(
+                protocol,
+                nodes.clone(),
+                wiring.lock,
+                plan.series().is_some() || plan.rounds().is_some(),
+            )
+            .reading_commands(
+                self.given.servers.facts.servers.first().filter(|_| plan.reading.reads_commands),
+            ),
             links: Links { sockets, gateway: wiring.gateway, ports, guarded_port, servers },
-            copies: Copies { processes, nodes, hooks_node, restarts: Vec::new() },
+            copies: Copies {
+                processes,
+                nodes,
+                hooks_node,
+                restarts: Vec::new(),
+                unsent: Vec::new(),
+                proxy,
+            },
             shop: ShopParts {
                 http: shop,
                 clients: wiring.shop_clients,

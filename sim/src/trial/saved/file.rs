@@ -1,6 +1,6 @@
 //! The file of `--save-plan`. People commit it, so it has only the options and the faults.
 
-use fencepost_trial::plan::{Attempt, Faults, Plan, Series, WrittenFault, is_default};
+use fencepost_trial::plan::{Attempt, Faults, Plan, Rounds, Series, WrittenFault, is_default};
 use fencepost_trial::strategy::Measuring;
 use fencepost_trial::time::Time;
 use serde::{Deserialize, Serialize};
@@ -17,12 +17,17 @@ const VERSION: u32 = 2;
 struct File {
     version: u32,
     seed: u64,
+    /// A sentence for people. No run reads it.
+    #[serde(default, skip_serializing_if = "is_default")]
+    comment: String,
     found_by: FoundBy,
     options: FileOptions,
     /// The options with commands.
     #[serde(default, skip_serializing_if = "is_default")]
     give_again: Vec<String>,
     faults: Vec<WrittenFault>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    rounds: Option<Rounds>,
     #[serde(default, skip_serializing_if = "is_default")]
     run: Run,
 }
@@ -88,8 +93,8 @@ impl SavedPlan {
             self.options.clone();
         let (plan, how) = (&self.run, self.measuring.clone().unwrap_or_default());
         let series = plan.series().cloned().unwrap_or_default();
-        let made = series.attempts.iter().zip(&how.items).filter(|it| it.0.began_after.is_some());
-        let mut faults = Vec::from_iter(made.map(|it| WrittenFault::of_attempt(it.0, *it.1)));
+        let made = series.attempts.iter().filter(|it| it.began_after.is_some());
+        let mut faults = Vec::from_iter(made.map(WrittenFault::of_attempt));
         let run = Run {
             stock: Some(plan.stock).filter(|it| *it != self.stock()),
             most_faults: series.most,
@@ -129,6 +134,8 @@ impl SavedPlan {
             options,
             give_again: needs,
             faults,
+            rounds: plan.rounds().cloned(),
+            comment: plan.rounds().map(Rounds::comment).unwrap_or_default(),
             run,
         };
         serde_json::to_string_pretty(&file).map(|it| it + "\n").map_err(|why| why.to_string())
@@ -142,23 +149,23 @@ pub fn read(text: &str, version: Option<&str>) -> Result<SavedPlan, String> {
             "it has the version {other}, and this fencepost reads version {VERSION}"
         ));
     }
-    let File { seed, found_by, options, give_again, faults, run, .. } =
+    let File { seed, found_by, options, give_again, faults, run, rounds, .. } =
         serde_json::from_str(text).map_err(|why| why.to_string())?;
     let FileOptions { copies, on, set, stock, time, date, limit, max_wait, accept } = options;
-    let mut how = Measuring {
-        stock,
-        keeps_schedule: run.keeps_schedule,
-        needs_lease: run.measures_lease,
-        items: Vec::new(),
-    };
+    let how =
+        Measuring { stock, keeps_schedule: run.keeps_schedule, needs_lease: run.measures_lease };
     let is_of_search = found_by != FoundBy::NamedFaults;
-    let faults = if faults.is_empty() && is_of_search {
+    if rounds.is_some() && !faults.is_empty() {
+        return Err("accepted is a plan with either `faults` or `rounds`".to_owned());
+    }
+    let faults = if let Some(rounds) = rounds {
+        Faults::InRounds(rounds)
+    } else if faults.is_empty() && is_of_search {
         Faults::None
     } else if faults.iter().all(WrittenFault::is_named) {
         Faults::InHolds(faults.iter().map(WrittenFault::named).collect::<Result<_, _>>()?)
     } else {
-        let mut attempts: Vec<Attempt>;
-        (attempts, how.items) =
+        let mut attempts: Vec<Attempt> =
             faults.into_iter().map(WrittenFault::attempt).collect::<Result<_, _>>()?;
         // The scheduler waits for an attempt that has never begun, and does not make it.
         attempts.extend(

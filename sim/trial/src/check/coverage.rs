@@ -6,10 +6,11 @@ use fencepost_faults::{in_words, show};
 use fencepost_search::Phase;
 use fencepost_world::judge::{self, Level, Verdict, ViolationKind};
 
+use super::deaths::left_out;
 use super::findings::{Doubt, Inconclusive, doubt};
 use crate::lease::Expiry;
 use crate::log::{End, Log, Observations};
-use crate::plan::Trigger;
+use crate::plan::{Role, Trigger};
 use crate::settings::Settings;
 use crate::step::Step;
 use crate::time::{Time, seconds};
@@ -31,12 +32,13 @@ pub fn doubts(
     weak: &[Inconclusive],
 ) -> Vec<Doubt> {
     let run = Coverage { settings, log, observations: &log.observations, verdict };
+    let by_holds = |doubt: Option<Doubt>| doubt.filter(|_| !log.is_of_rounds());
     let of_program = [
         run.dead_kind(),
         run.failing_write(),
-        run.unseen(),
-        run.keys(),
-        run.rivals(),
+        by_holds(run.unseen()),
+        by_holds(run.keys()),
+        by_holds(run.rivals()),
         run.escape(),
         run.release(),
         run.early_read(),
@@ -50,13 +52,21 @@ pub fn doubts(
             one.next_step,
         )
     });
-    of_program.into_iter().flatten().chain(weak).chain(run.unmade()).collect()
+    let left_out = left_out(settings, log);
+    let unmade = run.unmade(left_out.is_some());
+    of_program.into_iter().flatten().chain(weak).chain(left_out).chain(unmade).collect()
 }
 
 /// Whether no copy has ever had the lock, and none has done anything that could stand for it.
 pub fn has_nothing_to_judge(log: &Log) -> bool {
     let has_inferred = log.plan.reading.infers_holds && !log.steps.is_empty();
-    !log.has_grants() && !has_inferred && log.span.end != End::Interrupted
+    let has_lost = log.verification.as_ref().is_some_and(|it| !it.passed)
+        && log.copies.iter().all(|it| !it.failed);
+    let has_touched_data =
+        log.shows_data() || log.host.verify_reads.is_none_or(|it| it.changed_file);
+    let is_verified = has_lost && has_touched_data
+        || log.is_of_rounds() && log.copies.iter().any(|it| !it.failed);
+    !log.has_grants() && !has_inferred && !is_verified && log.span.end != End::Interrupted
 }
 
 /// Whether the shop or `--verify` would have seen lost data.
@@ -148,7 +158,7 @@ impl Coverage<'_> {
     }
 
     fn failing_write(&self) -> Option<Doubt> {
-        let (name, error) = self.observations.jobs.failing_write()?;
+        let (name, error) = self.observations.statements.failing_write()?;
         Some(doubt(
             format!("`{name}` never succeeded: {error}"),
             "Correct the program, or the tables of `--setup`.",
@@ -186,15 +196,32 @@ impl Coverage<'_> {
             (_, Some(death)) => {
                 Some(doubt(format!("{death} No second copy got the lock."), READ_OUTPUT))
             }
-            _ if self.observations.contention.rivals.len() < 2 => Some(doubt(
-                "No second copy asked for the lock.",
-                "Run at least two copies (`--copies`), and let each ask for the lock.",
-            )),
+            _ if self.observations.contention.rivals.len() < 2 && !self.has_refused_rival() => {
+                Some(doubt(
+                    "No second copy asked for the lock.",
+                    "Run at least two copies (`--copies`), and let each ask for the lock.",
+                ))
+            }
             _ if self.log.copies.iter().all(|copy| copy.failed) => {
                 Some(doubt("Every copy ended with an error.", READ_OUTPUT))
             }
             _ => None,
         }
+    }
+
+    /// The same copy can win each race for a try-lock, and the other one then never waits.
+    fn has_refused_rival(&self) -> bool {
+        let holders = &self.observations.contention.holders;
+        let of_others = self
+            .log
+            .traffic
+            .exchanges
+            .iter()
+            .filter(|it| !holders.is_empty() && !holders.contains(&it.copy));
+        let roles = self.log.roles();
+        of_others
+            .into_iter()
+            .any(|it| roles.of(&it.request) == Role::Take && it.is_answered && !it.is_granted())
     }
 
     fn escape(&self) -> Option<Doubt> {
@@ -281,8 +308,9 @@ impl Coverage<'_> {
         }
     }
 
-    fn unmade(&self) -> Option<Doubt> {
-        let missing = Vec::from_iter(self.log.never_began().map(|it| in_words(it.name())));
+    fn unmade(&self, lacks_servers: bool) -> Option<Doubt> {
+        let missing = self.log.never_began().filter(|it| !(lacks_servers && it.kills_master()));
+        let missing = Vec::from_iter(missing.map(|it| in_words(it.name())));
         let next_step = match self.log.span.end {
             _ if self.log.plan.reading.infers_jobs => {
                 "Leave out `--faults` and `--seeds`, or print `fencepost: acquired` and `fencepost: released`."

@@ -44,7 +44,8 @@ pub fn evidence(settings: &Settings, log: &Log) -> Evidence {
         requests,
         writes,
         meetings,
-        faults: log.made.iter().filter(|it| it.has_target()).count() as u64,
+        faults: (log.made.iter().filter(|it| it.has_target()).count() + log.rounds.played.len())
+            as u64,
     }
 }
 
@@ -59,7 +60,8 @@ fn written_data<'r>(request: &'r Request, lock_keys: &BTreeSet<&str>) -> Vec<(&'
         return vec![(&request.statement.name, "")];
     }
     let mut all = Vec::new();
-    for access in written.filter(|it| !lock_keys.contains(&*it.place)) {
+    for access in written.filter(|it| request.statement.is_sql() || !lock_keys.contains(&*it.place))
+    {
         let columns = access.columns.iter().filter(|_| !access.is_insert).map(|it| &*it.0);
         all.extend(columns.chain([""]).map(|it| (&*access.place, it)));
     }
@@ -114,7 +116,7 @@ fn cut_off(settings: &Settings, log: &Log) -> Option<Doubt> {
     };
     // The other ends have doubts of their own. A series ends its load once the copies are stuck.
     let is_cut = log.traffic.is_load_cut_off && matches!(log.span.end, End::Calm | End::Limit);
-    (is_cut && log.plan.series().is_none())
+    (is_cut && log.plan.series().is_none() && log.rounds.played.is_empty())
         .then(|| doubt("The run ended before its load did.", next_step))
 }
 
@@ -232,8 +234,8 @@ mod tests {
         let call = |it: &(usize, u16)| Call {
             copy: it.0,
             at: at(0),
-            name: String::new(),
             answer: Some((it.1, at(1))),
+            ..Call::default()
         };
         log.traffic.calls = statuses.iter().map(call).collect();
         log

@@ -2,6 +2,8 @@
 //!
 //! ```text
 //! safety     two holders, and lost data      progress   a stuck lock, and a long wait
+//! probe      whether the copies have got over a round
+//! deaths     what a dead server excuses
 //! coverage   why the run could not have shown a failure
 //! evidence   what a pass rests on            collision  the two requests that have lost data
 //! named      the same for each named fault   warnings   what else the user should know
@@ -9,9 +11,11 @@
 
 pub mod collision;
 mod coverage;
+mod deaths;
 mod evidence;
 mod findings;
 mod named;
+mod probe;
 mod progress;
 mod safety;
 mod warnings;
@@ -20,7 +24,10 @@ use fencepost_world::judge::judge;
 
 pub use self::coverage::{has_nothing_to_judge, is_data_judged, long_computation};
 pub use self::findings::{Doubt, Evidence, Findings, Inconclusive, Patience, doubt};
+pub use self::named::SOLD_OUT;
+pub use self::probe::{Probed, probed};
 pub use self::safety::VERIFY;
+pub use self::warnings::is_advice;
 use crate::log::Log;
 use crate::settings::Settings;
 
@@ -28,8 +35,13 @@ pub fn check(settings: &Settings, log: &Log) -> Findings {
     let patience = progress::patience(settings, log);
     // The judge of a simulation takes each note for a fact. Two checkers say which of its findings this log supports.
     let mut verdict = judge(&log.run.history, &patience.for_judge(log.lock.place.clone()));
-    let (safety, progress) =
-        (safety::check(log, &verdict), progress::check(settings, log, &verdict, patience));
+    let mut safety = safety::check(log, &verdict);
+    let progress = match log.plan.rounds() {
+        Some(rounds) => probe::check(settings, log, rounds),
+        None => progress::check(settings, log, &verdict, patience),
+    };
+
+    safety.violations.retain(|it| it.kind != VERIFY || !log.rounds.is_broken_off);
     verdict.violations = [safety.violations, progress.violations].concat();
     verdict.violations.sort_by_key(|it| it.record);
     verdict.unjudged = [progress.unjudged, safety.unjudged].concat();

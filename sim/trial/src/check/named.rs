@@ -1,12 +1,15 @@
 //! Finds the named faults that began and say little about the lock.
 
-use fencepost_search::Phase;
+use fencepost_search::{ELECTION, Phase};
 
+use super::deaths::unreplaced;
 use super::findings::Inconclusive;
 use crate::bounds::SHOWS_WITHIN;
 use crate::lease::{Expiry, LONGEST_LEASE};
 use crate::log::{End, Log, Made};
 use crate::plan::{Named, Trigger};
+
+pub const SOLD_OUT: &str = "the shop was sold out before the next holder came";
 
 pub fn inconclusive(log: &Log) -> Vec<Inconclusive> {
     let last_tries = log.made.iter().filter(|it| !it.is_repeated);
@@ -42,6 +45,16 @@ fn weakness(made: &Made, log: &Log) -> Option<Inconclusive> {
             "it had no effect",
             "Leave it out of `--faults`, or let a copy talk to the servers while it has the lock.",
         )
+    } else if named.kills_master()
+        && end != End::AllEnded
+        && unreplaced(log, now + ELECTION).is_some()
+    {
+        (
+            "the servers did not replace their dead master in this run",
+            "Check that the settings of the servers allow a failover, or try another `--seed`.",
+        )
+    } else if is_at_shop && has_sold_out(made, log) {
+        (SOLD_OUT, "Raise `--stock`.")
     } else if named == Named::Clock
         && !made.attempt.drifts
         && handover.granted.is_none()
@@ -84,4 +97,15 @@ fn weakness(made: &Made, log: &Log) -> Option<Inconclusive> {
         return None;
     };
     Some(Inconclusive { fault: named.name(), reason, next_step })
+}
+
+/// Whether the copy has sold the last piece during its fault, and no rival has had any to sell.
+fn has_sold_out(made: &Made, log: &Log) -> bool {
+    let until = made.handover.granted.or(made.ended).unwrap_or(log.span.closed);
+    let orders = log
+        .traffic
+        .exchanges
+        .iter()
+        .filter(|it| it.is_of_shop && it.has_written() && it.done < Some(until));
+    !made.handover.has_read && orders.count() as u64 >= log.plan.stock
 }

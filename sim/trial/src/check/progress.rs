@@ -13,9 +13,10 @@ use fencepost_world::history::RecordId;
 use fencepost_world::judge::ViolationKind::{LongWait, StuckLock};
 use fencepost_world::judge::{LockHome, Unjudged, Verdict, Violation, judge};
 
+use super::deaths::{unreplaced, unseen_failover, unused_majority};
 use super::findings::{Part, Patience};
 use super::safety::why_no_holds;
-use crate::bounds::{Bounds, LEAST_STUCK, LONGEST_LOAD_WAIT};
+use crate::bounds::{Bounds, LEAST_STUCK};
 use crate::lease::{Expiry, LONGEST_LEASE};
 use crate::log::{Leftover, Log, kept};
 use crate::plan::Faults;
@@ -32,9 +33,7 @@ pub fn patience(settings: &Settings, log: &Log) -> Patience {
     let stuck_after = match &log.plan.faults {
         Faults::AtMoments(series) => {
             let facts = &series.baseline.facts;
-            let has_item = series.attempts.iter().any(|it| it.moment.item.is_some());
-            let load = if has_item { LONGEST_LOAD_WAIT } else { Duration::ZERO };
-            (bounds.stuck_after(facts.lease.max(lease)) + load).max(facts.stuck_after)
+            bounds.stuck_after(facts.lease.max(lease)).max(facts.stuck_after)
         }
         Faults::None if log.span.time == Time::Virtual => {
             bounds.stuck_after(lease).max(LEAST_STUCK + 2 * longest_rest(&log.steps))
@@ -67,6 +66,10 @@ pub fn check(settings: &Settings, log: &Log, judged: &Verdict, patience: Patienc
     for (at, detail) in missing_releases(settings, log)
         .into_iter()
         .chain(stopped_work(log))
+        .chain(
+            unused_majority(log, patience.stuck_after)
+                .filter(|_| why_waits_are_unseen(log).is_none()),
+        )
         .chain(lockout(log, true))
         .chain(hang(settings, log))
     {
@@ -74,6 +77,7 @@ pub fn check(settings: &Settings, log: &Log, judged: &Verdict, patience: Patienc
         part.violations.push(Violation::new(StuckLock, at, RecordId(record as u32), detail));
         part.unjudged.retain(|it| it.kind != StuckLock);
     }
+    part.warnings.extend(unseen_failover(log));
     part
 }
 
@@ -84,7 +88,7 @@ fn why_waits_are_unseen(log: &Log) -> Option<&'static str> {
     {
         return Some("fencepost cannot see the lease, or tell a copy that waits from an idle one");
     }
-    log.plan.reading.infers_jobs.then_some(why_no_holds(log))
+    (log.plan.reading.infers_jobs || log.lacks_holds()).then_some(why_no_holds(log))
 }
 
 fn waits(settings: &Settings, log: &Log, judged: &Verdict, patience: Patience) -> Part {
@@ -96,6 +100,7 @@ fn waits(settings: &Settings, log: &Log, judged: &Verdict, patience: Patience) -
     };
     let (standbys, long): (Vec<_>, Vec<_>) = of_kind(judged, LongWait)
         .into_iter()
+        .filter(|it| unreplaced(log, it.at).is_none())
         .partition(|it| patience.max_wait.is_some_and(|wait| has_leader(log, it.at, wait)));
     let standby = standbys.last().and_then(|it| it.nodes.first()).map(|node| {
         format!(
@@ -143,7 +148,8 @@ fn missing_releases(settings: &Settings, log: &Log) -> Vec<(SimTime, String)> {
         unsent.map(|it| (it.until.unwrap_or(log.span.closed), describe(it, settings, log)));
     let is_before_faults =
         |at: SimTime| log.run.faults.iter().all(|it| it.began_at.is_none_or(|began| began > at));
-    let stray = log.observations.jobs.stray_release.iter().filter(|it| is_before_faults(it.1));
+    let stray =
+        log.observations.statements.stray_release.iter().filter(|it| is_before_faults(it.1));
     let stray = stray.map(|(copy, at, statement)| {
         let name = &settings.copies[*copy];
         let detail = format!(
@@ -158,17 +164,14 @@ fn missing_releases(settings: &Settings, log: &Log) -> Vec<(SimTime, String)> {
 fn stopped_work(log: &Log) -> Option<(SimTime, String)> {
     let made = log.made.iter().find(|it| it.aftermath.has_stopped)?;
     let length = size_in_words(made.length(log.span.closed));
-    let work = match made.attempt.moment.item.as_ref().filter(|_| made.aftermath.has_blocked_item) {
-        Some(item) => match log.lock.leases.get(item).map(|it| it.at_take) {
-            Some(Expiry::After(lease)) => {
-                format!("asked for `{item}`, whose lease is {}, in vain", size_in_words(lease))
-            }
-            _ => format!("asked for `{item}` in vain"),
-        },
-        None => "placed no further order".to_owned(),
+    let detail = match made.attempt.keeps_server_down() {
+        true => format!(
+            "the work under the lock stopped for {length} with one server down, although a majority was up. An error or a time-out of one server has to count as one missing vote"
+        ),
+        false => format!(
+            "the copies placed no further order in the {length} after the fault. Without it, they go on"
+        ),
     };
-    let detail =
-        format!("the copies {work} in the {length} after the fault. Without it, they go on");
     Some((made.ended.unwrap_or(log.span.closed), detail))
 }
 
@@ -197,7 +200,7 @@ fn hang(settings: &Settings, log: &Log) -> Option<(SimTime, String)> {
     let is_work =
         |it: &Step| it.kind.request.is_order() || it.kind.request.purpose() == Some(Purpose::Write);
     let has_work = log.steps.iter().any(|it| it.at > since + LONGEST_LEASE / 2 && is_work(it));
-    let awaited = log.observations.jobs.blocked().filter(|it| it.0 == copy);
+    let awaited = log.observations.statements.blocked().filter(|it| it.0 == copy);
     let awaited =
         awaited.map_or("the lock".to_owned(), |it| format!("the answer to `{}`", it.1.name));
     let (name, length) = (&settings.copies[copy], size_in_words(LONGEST_LEASE));

@@ -23,7 +23,7 @@ pub const fn why_no_holds(log: &Log) -> &'static str {
 /// `judged` is the verdict on the notes of the run. Some notes of a copy are inferred from its requests.
 pub fn check(log: &Log, judged: &Verdict) -> Part {
     let shop = &log.observations.shop;
-    let open: &[_] = match log.plan.reading.infers_holds {
+    let open: &[_] = match log.plan.reading.infers_holds || log.lacks_holds() {
         true if has_lasting_harm(log) => &[StaleWrite],
         true => &[TwoHolders, StaleWrite],
         false => &[],
@@ -74,6 +74,8 @@ fn failed_verify(log: &Log) -> Option<Violation> {
     let detail = format!("after the run, the command of `--verify` ended with {}", failed.ended);
     // The timeline shows it at the last record. The search assigns it to the attempt that began before it.
     let last = history.records().last().map(|it| it.at);
-    let at = last.filter(|at| log.made.iter().all(|it| it.began < *at)).unwrap_or(history.end());
+    let at = last
+        .filter(|at| log.made.iter().all(|it| it.began < *at) && log.rounds.played.is_empty())
+        .unwrap_or(history.end());
     Some(Violation::new(VERIFY, at, record, detail))
 }

@@ -363,7 +363,7 @@ fn after_a_fault_on_the_servers_a_stuck_lock_needs_up_to_30_seconds_more() {
 fn a_stray_release_is_a_stuck_lock_unless_a_fault_came_before_it() {
     let stray = |log| {
         found(&with(log, |it: &mut Log| {
-            it.observations.jobs.stray_release = Some((0, at(300), String::new()))
+            it.observations.statements.stray_release = Some((0, at(300), String::new()))
         }))
     };
     assert_eq!(stray(log(SOUND)), [StuckLock]);

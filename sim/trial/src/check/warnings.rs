@@ -8,6 +8,22 @@ use crate::plan::Trigger;
 use crate::settings::Settings;
 use crate::time::Time;
 
+const ONLY_DATA: &str = "Only the data was judged. To judge two holders too, print `fencepost: acquired` and `fencepost: released`.";
+const NO_LINES: &str = "No copy printed `fencepost: acquired`, so only the data was judged, and not two holders. A test runner may hide the \
+    output: pytest needs `-s`.";
+const UNSEEN_DATA: &str = "fencepost does not see your database, so it also aims its faults at five points of a hold. They can miss a step that \
+    takes less than a fifth of the hold, such as the time between two writes.";
+const FIVE_POINTS: &str = "These faults begin at five points of a hold. Without `--faults` and `--seeds`, they begin at each statement.";
+const BY_CLOCK: &str = "fencepost does not see your database, so the faults followed the clock. They can miss a short time between a check and \
+    the write.";
+const MANY_LOCKS: &str = "The copies take more than one lock. So fencepost ignored their lines, and did not judge two holders.";
+
+/// Whether a warning only says how to test more. A failure needs no word on what a pass could have missed.
+pub fn is_advice(warning: &str, has_failed: bool) -> bool {
+    [ONLY_DATA, NO_LINES].contains(&warning)
+        || has_failed && [UNSEEN_DATA, FIVE_POINTS, BY_CLOCK, MANY_LOCKS].contains(&warning)
+}
+
 pub fn of(settings: &Settings, log: &Log) -> Vec<String> {
     let observations = &log.observations;
     let mut warnings = observations.lines.misspelt.clone();
@@ -29,7 +45,7 @@ pub fn of(settings: &Settings, log: &Log) -> Vec<String> {
 
 fn blind_spots(settings: &Settings, log: &Log) -> impl Iterator<Item = String> {
     let (shop, infers_holds) = (&log.observations.shop, log.plan.reading.infers_holds);
-    let sees_writes = log.steps.last().is_some_and(|it| it.writes > 0);
+    let sees_writes = log.steps.last().is_some_and(|it| it.writes > 0) || log.shows_data();
     let mut named = log.made.iter().filter_map(|it| log.plan.named().get(it.entry));
     let has_points = settings.has_verify && !shop.is_used && named.any(|it| it.interrupts_work());
     let has_passed = log.verification.as_ref().is_some_and(|it| it.passed);
@@ -42,19 +58,9 @@ fn blind_spots(settings: &Settings, log: &Log) -> impl Iterator<Item = String> {
             has_passed && log.host.verify_reads.is_some_and(|it| !it.server && !it.changed_file),
             "`--verify` read no server and no file that the run has changed. So it may pass on any data.",
         ),
-        (
-            infers_holds && settings.has_load && !log.is_silent(),
-            "The copies take more than one lock. So fencepost ignored their lines, and did not judge two holders.",
-        ),
-        (
-            infers_holds && settings.has_load && log.is_silent(),
-            "Only the data was judged. To judge two holders too, print `fencepost: acquired` and `fencepost: released`.",
-        ),
-        (
-            infers_holds && !settings.has_load,
-            "No copy printed `fencepost: acquired`, so only the data was judged, and not two holders. A test runner may hide the \
-                 output: pytest needs `-s`.",
-        ),
+        (infers_holds && settings.has_load && !log.is_silent(), MANY_LOCKS),
+        (infers_holds && settings.has_load && log.is_silent(), ONLY_DATA),
+        (infers_holds && !settings.has_load, NO_LINES),
         (
             log.plan.is_of_search()
                 && settings.has_verify
@@ -63,13 +69,9 @@ fn blind_spots(settings: &Settings, log: &Log) -> impl Iterator<Item = String> {
                 && !sees_data(log)
                 && !sees_writes
                 || has_points && !sees_writes,
-            "fencepost does not see your database, so it also aims its faults at five points of a hold. They can miss a step that \
-                 takes less than a fifth of the hold, such as the time between two writes.",
+            UNSEEN_DATA,
         ),
-        (
-            has_points && sees_writes,
-            "These faults begin at five points of a hold. Without `--faults` and `--seeds`, they begin at each statement.",
-        ),
+        (has_points && sees_writes, FIVE_POINTS),
         (
             shop.has_token_on_order && !shop.has_token_on_read,
             "The orders have a token and the reads have none. A late order can then arrive between the next holder's read and its \
@@ -85,12 +87,12 @@ fn blind_spots(settings: &Settings, log: &Log) -> impl Iterator<Item = String> {
         ),
         (
             settings.has_verify
+                && !sees_writes
                 && !has_points
                 && has_trigger(log, Trigger::Time)
                 && !has_trigger(log, Trigger::Look)
                 && !shop.is_used,
-            "fencepost does not see your database, so the faults followed the clock. They can miss a short time between a check and \
-                 the write.",
+            BY_CLOCK,
         ),
         (
             fails_alike,
@@ -106,11 +108,17 @@ fn blind_spots(settings: &Settings, log: &Log) -> impl Iterator<Item = String> {
 
 /// Returns the warnings about a write outside of a hold, and about a lock that has stayed.
 pub fn misuses(settings: &Settings, log: &Log) -> Vec<String> {
-    let outside = log.observations.shop.wrote_outside.map(|(copy, at)| {
+    // Without lines, the holds of a lock on several servers are too rough for this.
+    let are_holds_exact =
+        !log.is_silent() || !log.lock.facts.has(fencepost_product::Need::IndependentServers);
+    let outside = log.observations.shop.wrote_outside.filter(|_| are_holds_exact).map(|(copy, at)| {
         let name = &settings.copies[copy];
         format!("{name} sent `POST /order` at {at}, outside of a hold. Finish each write before the release.")
     });
-    let stays = forgotten_locks(log).next().map(|it| describe(it, settings, log) + ".");
+    let stays = forgotten_locks(log)
+        .next()
+        .filter(|_| log.plan.rounds().is_none())
+        .map(|it| describe(it, settings, log) + ".");
     let kept = lockout(log, false).map(|(_, detail)| {
         format!("Under a fault, {detail}. Let the copies rest for longer than the lease to see whether such a lock ends.")
     });

@@ -1,6 +1,5 @@
 //! The lock as the copies and the servers see it.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
 use fencepost_core::note::Name;
@@ -96,8 +95,6 @@ pub struct LockRecord {
     /// The first lock that a copy has had, and the names of all of them.
     pub name: Name,
     pub keys: Vec<String>,
-    /// The lease of each key of [`Step::items`](crate::step::Step::items), if it shows.
-    pub leases: BTreeMap<String, ItemLease>,
     /// The form of the command that has brought a copy the lock.
     pub form: Option<RequestForm>,
     /// The simulated servers, and what they make of this lock.
@@ -113,13 +110,6 @@ pub struct LockRecord {
     pub leftovers: Vec<Leftover>,
     /// Each copy that waits at the end, and the copy for which it waits if the servers show one.
     pub waits: Vec<(usize, Option<usize>)>,
-}
-
-#[derive(Clone, Copy, Debug, Default)]
-pub struct ItemLease {
-    pub at_take: Expiry,
-    /// The lease that a later request sets, if the take sets none.
-    pub later: Option<Duration>,
 }
 
 /// A lock that has stayed on the server after its copy has said `released`.

@@ -60,8 +60,6 @@ pub struct Aftermath {
     pub has_finished: bool,
     /// Whether they have asked on and on without an order, although they had orders left without a fault.
     pub has_stopped: bool,
-    /// Whether no copy has had the lock of the attempt's item again.
-    pub has_blocked_item: bool,
     /// If a copy still takes a lock again that it has failed to free, its longest time between two such holds.
     pub kept_for: Option<Duration>,
     /// Whether that lock has kept the rivals out.

@@ -6,24 +6,30 @@ mod lock;
 mod made;
 mod observations;
 mod output;
+mod roles;
+mod rounds;
+mod statements;
 mod traffic;
 mod transactions;
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use fencepost_faults::FaultKind;
 use fencepost_wire::Access;
-use fencepost_world::{Run, SimTime};
+use fencepost_world::{FaultOutcome, Run, SimTime};
 use serde::Serialize;
 
 pub use self::commands::{LockCommand, LockCommands};
-pub use self::jobs::Jobs;
-pub use self::lock::{Client, ItemLease, Leftover, LockRecord, LockState};
+pub use self::jobs::{AT_ONCE, Job, Jobs};
+pub use self::lock::{Client, Leftover, LockRecord, LockState};
 pub use self::made::{Aftermath, Handover, LONGEST_LAG, Made, NearMiss, kept};
 pub use self::observations::{Contention, Lines, Observations, ShopUse};
 pub use self::output::{CopyReport, LAST_LINES, OutputLine, Verification};
+pub use self::rounds::{Missed, Played, RoundsRecord};
+pub use self::statements::Statements;
 pub use self::traffic::{Call, Exchange, Traffic};
-use crate::plan::{Arrival, Faults, Named, Plan};
+use crate::plan::{Arrival, Faults, Named, Plan, Role};
 use crate::step::{Step, whereabouts};
 use crate::time::Time;
 
@@ -35,6 +41,7 @@ pub struct Log {
     pub run: Run,
     pub steps: Vec<Step>,
     pub made: Vec<Made>,
+    pub rounds: RoundsRecord,
     /// The places of the named faults that still waited for a moment at the end.
     pub unmade: Vec<usize>,
     pub lock: LockRecord,
@@ -97,8 +104,12 @@ pub struct Host {
     pub has_written_files: bool,
     /// What `--verify` has read. Only virtual time shows that.
     pub verify_reads: Option<Reads>,
+    /// Whether the copies keep some of that in files. Any change of a folder counts in [`Reads`], also one from outside.
+    pub verifies_file: bool,
     /// The words of the SQL that `--verify` has sent to real servers, in lower case. Its tables are among them.
     pub verify_words: BTreeSet<String>,
+    /// The same for its commands to Redis. A lock there may have the name of a table.
+    pub verify_keys: BTreeSet<String>,
     /// The result of `--verify` on data that no copy has touched, if it was needed.
     pub untouched: Option<Verification>,
 }
@@ -159,6 +170,51 @@ impl Log {
         !self.observations.lines.has_any && self.observations.lines.misspelt.is_empty()
     }
 
+    /// Whether the holds are unknown, because `--verify` judges the run and the runner has not looked for them.
+    pub const fn lacks_holds(&self) -> bool {
+        self.is_silent()
+            && !self.plan.reading.infers_holds
+            && !self.has_grants()
+            && self.verification.is_some()
+    }
+
+    /// Whether the traffic has all the data that `--verify` judges.
+    pub fn shows_data(&self) -> bool {
+        let is_on_servers = self.host.verify_reads.is_some()
+            && !self.host.verifies_file
+            && !self.observations.shop.is_used;
+        is_on_servers
+            && self.traffic.unreadable.is_empty()
+            && self.traffic.exchanges.iter().any(Exchange::has_written)
+    }
+
+    /// Whether rounds show if the copies meet, so that the holds of this run need not.
+    pub fn is_of_rounds(&self) -> bool {
+        self.plan.rounds().is_some() || self.plan.is_for_rounds && self.shows_data()
+    }
+
+    /// Says what a round has done to which copy, and where.
+    pub fn sentence_of_round(&self, played: &Played) -> Option<String> {
+        let rounds = self.plan.rounds()?;
+        let (round, kinds) = (&rounds.list[played.entry], &rounds.workload.kinds);
+        let earlier = &kinds[round.kind].steps[..kinds[round.kind].place_of(&round.step)?];
+        let sentence = round.sentence(played.copy + 1, played.size, &played.request);
+        Some(match earlier.last().is_some_and(|it| it.role == Role::Release) {
+            true => sentence.replacen(" before `", " after its release and before `", 1),
+            false => sentence,
+        })
+    }
+
+    /// Whether a pause has only kept a sleeping rival back until an attempt began. That is no fault.
+    pub fn is_hold_back(&self, outcome: &FaultOutcome) -> bool {
+        let Some(began) = outcome.began_at else { return false };
+        let is_in_attempt =
+            self.made.iter().any(|it| it.began <= began && it.ended.is_none_or(|it| began < it));
+        self.plan.series().is_some_and(|it| it.times_rivals)
+            && outcome.fault.kind() == FaultKind::Pause
+            && !is_in_attempt
+    }
+
     /// Returns the named faults for which no moment came.
     pub fn never_began(&self) -> impl Iterator<Item = Named> {
         self.unmade.iter().map(|it| self.plan.named()[*it])
@@ -170,12 +226,7 @@ impl Log {
         let begins = made.began + attempt.moment.delay;
         let past = self.steps.partition_point(|it| it.at < begins).max(made.step + 1);
         let steps = if attempt.kills_copy() { &self.steps[..past] } else { &self.steps[..] };
-        let place = match &attempt.moment.item {
-            Some(item) => {
-                format!("with the lock `{item}`, before `{}`", attempt.moment.kind.request.name)
-            }
-            None => whereabouts(steps, copy, past),
-        };
+        let place = whereabouts(steps, copy, past);
         let rivals = match attempt.new_rival {
             _ if self.plan.series().is_some_and(|it| it.times_rivals) => {
                 " The other copies woke up at that moment."

@@ -5,15 +5,15 @@ use std::time::Duration;
 
 use fencepost_world::SimTime;
 
-use super::jobs::Jobs;
 use super::lock::LockState;
+use super::statements::Statements;
 
 #[derive(Clone, Debug, Default)]
 pub struct Observations {
     pub contention: Contention,
     pub lines: Lines,
     pub shop: ShopUse,
-    pub jobs: Jobs,
+    pub statements: Statements,
     /// The first copy that has acted during its pause.
     pub escaped: Option<usize>,
     /// The first copy that has started again, and how it had ended.
@@ -66,7 +66,7 @@ impl Observations {
     pub fn standstill(&self, lock: &LockState) -> Option<(usize, SimTime)> {
         let has_turns = lock.is_held() && self.contention.last_release > SimTime::ZERO;
         let waiter = lock.copies.iter().position(|it| has_turns && it.waits_since.is_some());
-        let copy = waiter.or(self.jobs.blocked().map(|it| it.0))?;
+        let copy = waiter.or(self.statements.blocked().map(|it| it.0))?;
         Some((copy, self.contention.first_grant.map(|_| self.contention.last_grant)?))
     }
 }

@@ -3,13 +3,13 @@
 use fencepost_core::machine::ConnectionId;
 use fencepost_wire::{Dialect, Purpose, Statement};
 
-use super::Jobs;
+use super::Statements;
 use crate::testing::{answered, at};
 
 const FIRST: ConnectionId = ConnectionId(1);
 
 /// Returns whether a job begins with the answer.
-fn ask(jobs: &mut Jobs, statement: &Statement, error: Option<&str>, is_synced: bool) -> bool {
+fn ask(jobs: &mut Statements, statement: &Statement, error: Option<&str>, is_synced: bool) -> bool {
     jobs.sent(0, FIRST, statement, at(0));
     jobs.answered(FIRST, error.map(str::to_owned), is_synced)
 }
@@ -21,7 +21,7 @@ fn sql(text: &str) -> Statement {
 #[test]
 fn a_job_begins_with_the_first_statement_and_with_one_that_the_last_job_has_had() {
     let (read, write, mut jobs) =
-        (sql("SELECT a FROM t"), sql("UPDATE t SET a = 1"), Jobs::default());
+        (sql("SELECT a FROM t"), sql("UPDATE t SET a = 1"), Statements::default());
     let found = [&Statement::connection(), &read, &write, &read, &write]
         .map(|it| (ask(&mut jobs, it, None, false), jobs.has_written(0)));
     assert_eq!(found, [(false, false), (true, false), (false, true), (true, false), (false, true)]);
@@ -29,7 +29,7 @@ fn a_job_begins_with_the_first_statement_and_with_one_that_the_last_job_has_had(
 
 #[test]
 fn a_write_counts_as_failing_until_it_succeeds_once() {
-    let (write, mut jobs) = (Statement::new("UPDATE", Purpose::Write), Jobs::default());
+    let (write, mut jobs) = (Statement::new("UPDATE", Purpose::Write), Statements::default());
     let errors = [Some("first"), Some("second"), None, Some("third")].map(|error| {
         ask(&mut jobs, &write, error, false);
         jobs.failing_write().map(|it| it.1).unwrap_or_default()
@@ -39,7 +39,7 @@ fn a_write_counts_as_failing_until_it_succeeds_once() {
 
 #[test]
 fn a_read_for_which_the_server_syncs_its_disk_is_a_hidden_write() {
-    let mut jobs = Jobs::default();
+    let mut jobs = Statements::default();
     for (text, is_synced) in
         [("SELECT a FROM v", true), ("SELECT a FROM t", false), ("COMMIT", true)]
     {
@@ -51,7 +51,7 @@ fn a_read_for_which_the_server_syncs_its_disk_is_a_hidden_write() {
 #[test]
 fn the_release_of_a_session_lock_on_another_connection_is_a_stray_one() {
     for (copy, connection, expected) in [(0, 1, None), (0, 2, Some(at(5))), (1, 2, None)] {
-        let mut jobs = Jobs::default();
+        let mut jobs = Statements::default();
         jobs.sent(0, FIRST, &sql("SELECT pg_advisory_lock(1)"), at(0));
         jobs.sent(copy, ConnectionId(connection), &sql("SELECT pg_advisory_unlock(1)"), at(5));
         assert_eq!(jobs.stray_release.map(|it| it.1), expected);

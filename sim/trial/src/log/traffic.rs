@@ -21,9 +21,12 @@ pub struct Traffic {
 pub struct Exchange {
     pub copy: usize,
     pub connection: ConnectionId,
+    pub server: String,
     pub request: Request,
     /// `None` if the copy has got none.
     pub reply: Option<Reply>,
+    /// Whether the server has sent a reply. It may still be on its way.
+    pub is_answered: bool,
     pub sent: SimTime,
     /// When the server has carried it out. `None` if it never arrived.
     pub done: Option<SimTime>,
@@ -43,6 +46,32 @@ impl Exchange {
                 .map_or(!self.request.is_streamed, |it| it.error.is_none() && !it.is_rolled_back)
     }
 
+    /// Whether a request for a lock has got it.
+    pub fn is_granted(&self) -> bool {
+        let Some(reply) = self.reply.as_ref().filter(|_| !self.request.may_write()) else {
+            return self.has_written() || !self.request.may_write() && self.is_answered;
+        };
+        let says_no = reply
+            .rows
+            .first()
+            .and_then(|it| it.first())
+            .is_some_and(|it| ["0", "f", "false", "NULL"].contains(&it.as_str()));
+        let is_refused = if self.locks_rows() { reply.count == 0 } else { says_no };
+        self.has_succeeded() && !is_refused
+    }
+
+    pub fn locks_rows(&self) -> bool {
+        self.request.accesses.iter().any(|it| it.locks_rows)
+    }
+
+    /// Whether the client has to load its script, and to send the request again.
+    pub fn lacks_script(&self) -> bool {
+        self.reply
+            .as_ref()
+            .and_then(|it| it.error.as_ref())
+            .is_some_and(|it| it.contains("NOSCRIPT"))
+    }
+
     /// Whether it has changed something, at least until the end of its transaction. A conditional write can succeed and
     /// change nothing.
     pub fn has_written(&self) -> bool {
@@ -54,7 +83,7 @@ impl Exchange {
 }
 
 /// A request that a copy has served.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Call {
     pub copy: usize,
     pub at: SimTime,
@@ -62,4 +91,8 @@ pub struct Call {
     pub name: String,
     /// The status of the answer, and its time.
     pub answer: Option<(u16, SimTime)>,
+    /// When its connection has broken without an answer. Only rounds have this field and the next one.
+    pub broken: Option<SimTime>,
+    /// A hash of the request.
+    pub fingerprint: u64,
 }

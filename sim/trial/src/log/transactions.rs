@@ -22,9 +22,14 @@ impl Traffic {
     /// Returns the place of each write that has taken effect, with the request that has committed it. They are in the
     /// order of these commits.
     pub fn committed(&self) -> Vec<(usize, &Exchange)> {
+        self.committed_among(0..self.exchanges.len())
+    }
+
+    /// The same for the requests at these places.
+    pub fn committed_among(&self, places: impl Iterator<Item = usize>) -> Vec<(usize, &Exchange)> {
         let (mut all, mut prepared) = (Vec::new(), BTreeMap::new());
         let mut transactions = BTreeMap::<_, Transaction<'_>>::new();
-        for (place, exchange) in self.exchanges.iter().enumerate() {
+        for (place, exchange) in places.map(|it| (it, &self.exchanges[it])) {
             let transaction = transactions.entry(exchange.connection).or_default();
             let writes = transaction.follow(&self.exchanges, place, &mut prepared);
             all.extend(writes.into_iter().map(|it| (it, exchange)));

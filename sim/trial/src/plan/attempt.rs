@@ -151,6 +151,11 @@ impl Attempt {
             && !matches!(self.row.act, Act::SlowDisk)
     }
 
+    /// Whether the copies have to do without one of RedLock's servers for the rest of the run.
+    pub fn keeps_server_down(&self) -> bool {
+        self.row.name == table::SERVER_DOWN.name
+    }
+
     /// The cut of a follower does nothing to a copy that is connected to the leader.
     pub fn needs_copy_at_follower(&self, baseline: &Baseline) -> bool {
         (self.row.target == Target::Follower || self.spares_own_server)

@@ -7,10 +7,9 @@ use fencepost_search::table::EVERYDAY;
 use fencepost_search::{Facts, Phase, State};
 use serde::{Deserialize, Serialize};
 
-use super::item::Item;
 use super::moment::Moment;
 use super::writes::Writes;
-use crate::format;
+use crate::format::{self, Retired};
 use crate::lease::Expiry;
 use crate::step::Step;
 
@@ -50,11 +49,9 @@ pub struct Baseline {
     pub real_servers: Vec<String>,
     /// `None` unless the data is on a real server whose protocol fencepost reads.
     pub writes: Option<Writes>,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub items: Vec<Item>,
-    /// A lock that a crash would leave behind, and that the copies take too seldom to show it.
-    #[serde(skip)]
-    pub unwatched_lock: Option<String>,
+    /// Older plans have this key.
+    #[serde(skip_serializing)]
+    pub items: Retired,
     pub steps_of_grant: usize,
     /// The longest time for which a holder has sent nothing to the servers.
     #[serde(with = "format::time")]
@@ -101,16 +98,6 @@ impl Baseline {
             failover_target: None,
             ..self.facts.clone()
         })
-    }
-
-    pub fn item_of(&self, moment: &Moment) -> Option<&Item> {
-        self.items.iter().find(|it| moment.item.as_ref() == Some(&it.name))
-    }
-
-    /// Returns the moments of items that have the step of this one. A plan file names an item by its place among them,
-    /// since the name has values from the program's data.
-    pub fn like_moments(&self, moment: &Moment) -> impl Iterator<Item = &Moment> {
-        self.moments.iter().filter(|it| it.item.is_some() && it.kind == moment.kind)
     }
 
     pub const fn locks_on_real_server(&self) -> bool {

@@ -2,9 +2,10 @@
 
 mod attempt;
 mod baseline;
-mod item;
 mod moment;
 mod named;
+mod round;
+mod workload;
 mod writes;
 mod written;
 
@@ -17,9 +18,12 @@ use serde::{Deserialize, Serialize};
 
 pub use self::attempt::{Arrival, Attempt, Pairs, SLOWER_WAY, STALL, Stall, Trigger, Until};
 pub use self::baseline::{Baseline, ORDERS_OF_LEADER};
-pub use self::item::{Item, Use};
 pub use self::moment::Moment;
 pub use self::named::{MOST_LOOKS, Named, POINTS, WrongClock};
+pub use self::round::{Order, Round, Rounds};
+pub use self::workload::{
+    Expected, Fleet, Idle, Item, JobKind, JobStep, RivalKind, Role, Roles, StepId, Workload,
+};
 pub use self::writes::{Orders, Writes};
 pub use self::written::WrittenFault;
 pub use crate::format::is_default;
@@ -43,6 +47,9 @@ pub struct Plan {
     /// No further work begins after this time, so that `--verify` judges the beginning of a run.
     #[serde(skip)]
     pub ends_at: Option<SimTime>,
+    /// Whether rounds may follow this run. They need no holds, so the runner need not learn how to find these.
+    #[serde(skip)]
+    pub is_for_rounds: bool,
 }
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -55,6 +62,8 @@ pub enum Faults {
     InHolds(Vec<Named>),
     /// Each begins at its own moment, once the copies have recovered from the last one.
     AtMoments(Series),
+    /// Each hits one job, while a rival works on the same data.
+    InRounds(Rounds),
 }
 
 /// Many attempts share one run, because the start of the copies costs more than most attempts do.
@@ -122,18 +131,8 @@ impl Plan {
         !matches!(self.faults, Faults::InHolds(_))
     }
 
-    /// Returns the names and the values of its items, which come from the program's data.
-    pub fn data_mut(&mut self) -> Vec<&mut String> {
-        let Faults::AtMoments(Series { attempts, baseline, .. }) = &mut self.faults else {
-            return Vec::new();
-        };
-        let moments = attempts.iter_mut().map(|it| &mut it.moment);
-        let of_moments =
-            moments.flat_map(|it| [it.item.as_mut(), it.value.as_mut(), it.work.as_mut()]);
-        let items = Arc::make_mut(baseline).items.iter_mut();
-        let of_items =
-            items.flat_map(|it| [Some(&mut it.name), it.free.as_mut(), it.work.as_mut()]);
-        of_moments.chain(of_items).flatten().collect()
+    pub const fn rounds(&self) -> Option<&Rounds> {
+        if let Faults::InRounds(rounds) = &self.faults { Some(rounds) } else { None }
     }
 
     /// Returns the plan with only the faults at these places.
@@ -141,6 +140,11 @@ impl Plan {
     pub fn keeping(&self, places: &[usize]) -> Self {
         self.with(match &self.faults {
             Faults::None => Faults::None,
+            Faults::InRounds(rounds) => Faults::InRounds(Rounds {
+                list: places.iter().map(|it| rounds.list[*it].clone()).collect(),
+                most: None,
+                ..rounds.clone()
+            }),
             Faults::InHolds(named) => Faults::InHolds(places.iter().map(|it| named[*it]).collect()),
             Faults::AtMoments(series) => Faults::AtMoments(Series {
                 attempts: places.iter().map(|it| series.attempts[*it].clone()).collect(),

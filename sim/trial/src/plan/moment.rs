@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use fencepost_search::{self as search, Phase, State};
-use fencepost_wire::{Mention, Purpose};
+use fencepost_wire::Purpose;
 use serde::{Deserialize, Serialize};
 
-use crate::format;
+use crate::format::{self, Retired};
 use crate::step::{Kind, Step};
 
 /// The steps at which one fault can begin. Any copy and any hold can have them.
@@ -24,16 +24,15 @@ pub struct Moment {
     /// The number of such steps in the run without faults.
     #[serde(skip)]
     pub count: usize,
-    /// The [`Item`](super::Item) that the step writes, its new value, and whether other work has to come just before it.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub item: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub value: Option<String>,
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub is_after_work: bool,
-    /// The step writes this in the place of its item. See [`Item::work`](super::Item::work).
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub work: Option<String>,
+    /// An older plan can aim at the lock of one item with these keys. Rounds then try its fault at each step.
+    #[serde(skip_serializing)]
+    pub item: Retired,
+    #[serde(skip_serializing)]
+    pub value: Retired,
+    #[serde(skip_serializing)]
+    pub is_after_work: Retired,
+    #[serde(skip_serializing)]
+    pub work: Retired,
     /// The least values that a step must have.
     pub is_next: bool,
     pub unread_answers: usize,
@@ -58,22 +57,10 @@ impl Moment {
     /// Whether a step has the same request, inside of a hold or outside. A fix often moves a request into the hold.
     pub fn resembles(&self, step: &Step) -> bool {
         (step.kind.phase, &step.kind.request.name) == (self.kind.phase, &self.kind.request.name)
-            && self.has_item_of(step)
-    }
-
-    fn has_item_of(&self, step: &Step) -> bool {
-        let is_it = |it: &Mention| {
-            it.is_write
-                && Some(&it.name) == self.work.as_ref().or(self.item.as_ref())
-                && (self.value.is_none() || it.value == self.value)
-        };
-        let is_too_soon = |item| self.is_after_work && step.follows(item);
-        self.item.as_ref().is_none_or(|it| step.items.iter().any(is_it) && !is_too_soon(it))
     }
 
     pub fn is_at(&self, step: &Step) -> bool {
         step.kind == self.kind
-            && self.has_item_of(step)
             && (step.is_next || !self.is_next)
             && step.unread_answers >= self.unread_answers
             && step.grants >= self.grants
@@ -107,9 +94,7 @@ impl Moment {
 
     /// Whether the copy is about to send a statement that a rival may send at the same time.
     pub fn can_race(&self) -> bool {
-        self.is_unlocked_statement()
-            && self.kind.phase == Phase::BeforeSending
-            && self.item.is_none()
+        self.is_unlocked_statement() && self.kind.phase == Phase::BeforeSending
     }
 
     pub fn later_by(&self, delay: Duration) -> Self {

@@ -69,9 +69,9 @@ fn each_kind_of_attempt_gives_the_same_commands_after_a_round_trip() {
         assert!(!expected.is_empty(), "{:?}", plan.attempts());
         for attempt in again.attempts() {
             let saved = Attempt { began_after: Some(2), ..attempt.clone() };
-            let written = json!(WrittenFault::of_attempt(&saved, Some(3)));
+            let written = json!(WrittenFault::of_attempt(&saved));
             let read: WrittenFault = serde_json::from_value(written).unwrap();
-            assert_eq!(read.attempt(), Ok((saved, Some(3))));
+            assert_eq!(read.attempt(), Ok(saved));
         }
         assert_eq!(commands(again), expected, "{:?}", plan.attempts());
     }

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use super::attempt::{Arrival, Attempt, Pairs, Stall, Until};
 use super::moment::Moment;
 use super::named::Named;
-use crate::format::{self, Effect, is_default};
+use crate::format::{self, Effect, Retired, is_default};
 use crate::step::{Kind, Request};
 use crate::time::size_in_words;
 
@@ -66,9 +66,8 @@ struct WrittenMoment {
     conditions: Vec<String>,
     #[serde(default, skip_serializing_if = "is_default")]
     at_least: Least,
-    /// See [`Baseline::like_moments`](super::Baseline::like_moments).
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    item: Option<usize>,
+    #[serde(default, skip_serializing)]
+    item: Retired,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -112,7 +111,7 @@ fn conditions(moment: &mut Moment) -> [(&'static str, &mut bool); 14] {
         ("after-release", &mut moment.is_after_release),
         ("at-start", &mut moment.is_of_start),
         ("before-keepalive", &mut moment.is_before_keepalive),
-        ("after-work", &mut moment.is_after_work),
+        ("after-work", &mut moment.is_after_work.0),
         ("next-holder", &mut moment.is_next),
     ]
 }
@@ -123,15 +122,14 @@ impl WrittenFault {
         Self { comment, fault: named.name().to_owned(), ..Self::default() }
     }
 
-    /// `item` takes the place of the name of its item.
-    pub fn of_attempt(attempt: &Attempt, item: Option<usize>) -> Self {
+    pub fn of_attempt(attempt: &Attempt) -> Self {
         Self {
             comment: comment(attempt),
             fault: attempt.row.name.to_owned(),
             effect: Some(Effect::of(&attempt.row)),
             size: attempt.size,
             until: Some(attempt.until).filter(|it| *it != Until::Size),
-            moment: Some(WrittenMoment::of(attempt, item)),
+            moment: Some(WrittenMoment::of(attempt)),
             then_cut: attempt.cut,
             at_next_write: attempt.slow,
             stall: attempt.stall,
@@ -165,13 +163,12 @@ impl WrittenFault {
             .map_err(|why: serde::de::value::Error| why.to_string())
     }
 
-    /// Returns the attempt, and the number that stands for its item.
-    pub fn attempt(self) -> Result<(Attempt, Option<usize>), String> {
+    pub fn attempt(self) -> Result<Attempt, String> {
         let (effect, moment) = self
             .effect
             .zip(self.moment)
             .ok_or_else(|| format!("`{}` needs `effect` and `moment`", self.fault))?;
-        let (item, began_after) = (moment.item, Some(moment.after_grants));
+        let began_after = Some(moment.after_grants);
         let attempt = Attempt {
             until: self.until.unwrap_or(Until::Size),
             cut: self.then_cut,
@@ -183,12 +180,12 @@ impl WrittenFault {
             began_after,
             ..Attempt::new(&effect.row(self.fault)?, self.size, &moment.moment()?)
         };
-        Ok((attempt, item))
+        Ok(attempt)
     }
 }
 
 impl WrittenMoment {
-    fn of(Attempt { moment, began_after, .. }: &Attempt, item: Option<usize>) -> Self {
+    fn of(Attempt { moment, began_after, .. }: &Attempt) -> Self {
         let Moment {
             grants,
             writes,
@@ -225,7 +222,7 @@ impl WrittenMoment {
                 held_for,
                 silent_for,
             },
-            item,
+            item: Retired(false),
         }
     }
 
@@ -254,6 +251,7 @@ impl WrittenMoment {
             held_for,
             silent_for,
             delay: self.delay,
+            item: self.item,
             ..Moment::default()
         };
         let mut flags = conditions(&mut moment);

@@ -145,7 +145,6 @@ impl Active {
                 has_event |= self.successors.follow_statement(step, self.made.attempt.until);
             }
         }
-        self.recovery.blocked.take_if(|it| steps.iter().any(|step| it.follow(step)));
         for &one in activity {
             self.orders += u32::from(matches!(one, Activity::Ordered(_)));
             if matches!(one, Activity::Acquired(_)) && self.made.aftermath.first_grant.is_none() {
@@ -210,13 +209,12 @@ impl Active {
         if is_over {
             aftermath.kept_for = self.recovery.kept_for;
             aftermath.is_locked_out = self.recovery.is_locked_out(view);
-            aftermath.has_blocked_item = self.recovery.blocked.is_some();
-            aftermath.has_finished = !is_settled
-                && !aftermath.has_blocked_item
-                && written.is_some_and(|it| it.have_gone_on(self.faults.over));
+
+            aftermath.has_finished =
+                !is_settled && written.is_some_and(|it| it.have_gone_on(self.faults.over));
             // A service has no work once its load has ended.
             aftermath.has_stopped = !is_settled
-                && (view.load.is_none_or(|it| it.ended.is_none()) || aftermath.has_blocked_item)
+                && view.load.is_none_or(|it| it.ended.is_none())
                 && self.recovery.has_stopped(&self.faults, &self.baseline, view);
             (self.made.ended, aftermath.is_settled) = (Some(now), is_settled);
         }
@@ -421,11 +419,6 @@ impl Active {
                     || steps > self.made.step.saturating_add(requests))
     }
 
-    /// Whether the load has to wait, so that it does not use up its requests for an item that is still blocked.
-    pub fn awaits_item(&self, now: SimTime) -> bool {
-        self.recovery.blocked.as_ref().is_some_and(|it| now < it.next_request())
-    }
-
     /// A copy has ended with an error. Returns when it starts again, as it would under systemd.
     pub fn restart(&mut self, copies: usize, now: SimTime) -> Option<SimTime> {
         self.restarts += 1;
@@ -444,10 +437,8 @@ impl Active {
             None => self.made.aftermath.first_grant.is_some(),
         };
         let aftermath = &mut self.made.aftermath;
-        aftermath.has_blocked_item = self.recovery.blocked.is_some();
-        aftermath.has_stopped = self.recovery.is_item_stuck();
-        aftermath.has_finished =
-            have_all_ended && now >= self.faults.over && has_gone_on && !aftermath.has_blocked_item;
+
+        aftermath.has_finished = have_all_ended && now >= self.faults.over && has_gone_on;
         if self.made.attempt.is_named() && self.made.attempt.size.is_none() {
             self.made.size = self.made.length(now);
         }

@@ -75,13 +75,10 @@ impl<'p> AtMoments<'p> {
             let is_late = attempt.pairs.is_some() && self.made > 0;
             // In a changed program, it would take the turn of an attempt that the failure needs.
             let is_spare = is_saved && attempt.began_after.is_none();
-            // Only a later hold shows whether an item is blocked.
-            let item = series.baseline.item_of(&attempt.moment);
             let is_at = (attempt.moment.is_at(step) || due.may_move && has_moved(attempt, step))
                 && !misses
                 && !is_late
-                && !is_spare
-                && item.is_none_or(|it| it.holds_left(&view.steps[..=place]) > 0);
+                && !is_spare;
             let passes = is_at && due.skips > 0;
             due.skips -= u32::from(passes);
             is_at && !passes
@@ -91,8 +88,7 @@ impl<'p> AtMoments<'p> {
         self.tries = tries + 1;
         let mut attempt = series.attempts[entry].clone();
         if !attempt.moment.is_at(step) {
-            let Moment { item, value, work, delay, is_after_work, .. } = attempt.moment;
-            attempt.moment = Moment { item, value, work, delay, is_after_work, ..Moment::of(step) };
+            attempt.moment = Moment::of(step).later_by(attempt.moment.delay);
         }
         Some(Made::new(attempt, entry, place, view.now))
     }
@@ -130,6 +126,7 @@ impl<'p> AtMoments<'p> {
         // So would a server that is still away: TCP can need as long to recover as its cut has lasted.
         // A lock that its copy has failed to free would keep the rivals out.
         let has_memory = is_cut(made.attempt.row.act)
+            || made.attempt.keeps_server_down()
             || facts.has(Need::Replicas)
             || view.lock.has_tokens && !facts.has_sessions;
         let has_lost = self.series.ends_at_loss && view.observations.shop.has_sold_twice;

@@ -131,7 +131,8 @@ impl Danger {
             let may_be_alone =
                 baseline.has_rare_rivals() || baseline.writes.is_some() || baseline.has_load;
             let is_alone = may_be_alone && !self.has_rival && !baseline.is_scheduled;
-            let is_untaken = baseline.is_outside_hold(moment) && !self.has_rival_held;
+            let is_untaken =
+                baseline.is_outside_hold(moment) && !self.has_rival_held && !baseline.is_scheduled;
             let has_stopped = matches!(row.act, Act::Pause | Act::SlowDisk);
             (has_stopped && (is_alone || is_untaken) && !moment.is_before_last_write())
                 .then_some(NearMiss::Unrivalled)
@@ -156,7 +157,8 @@ fn relies_on_old_answer(
             && is_late_grant(steps, most, begins);
     }
     let has_sessions = baseline.facts.has_sessions || baseline.real_lease.is_some();
-    let has_votes = baseline.facts.has(Need::IndependentServers);
+    // The last request to a server that stays down grows old, and is no vote.
+    let has_votes = baseline.facts.has(Need::IndependentServers) && !attempt.keeps_server_down();
     attempt.hits_servers()
         && (is_unconfirmed(steps, lease)
             || has_sessions && has_old_place(steps, lease)

@@ -159,7 +159,7 @@ impl Ending {
                 && !new.iter().any(|it| it.copy == *copy && it.kind.phase == Phase::Start)
         });
         let has_job = new.iter().any(|it| {
-            it.kind.request.statement.is_some() && view.observations.jobs.has_written(it.copy)
+            it.kind.request.statement.is_some() && view.observations.statements.has_written(it.copy)
         });
         if !holders.is_empty() || has_job {
             closing.last_held = now;
@@ -208,6 +208,30 @@ impl Schedule<'_> {
             + work
     }
 
+    /// Whether rounds may follow, and the jobs come so seldom that the run has shown too few of them.
+    fn awaits_jobs(&self, view: &View<'_>) -> bool {
+        let (settings, seen) = (self.settings, view.observations);
+        let has_holds = self.plan.reading.infers_holds || seen.lines.has_any || seen.shop.is_used;
+        if !self.plan.is_for_rounds
+            || has_holds
+            || !settings.has_verify
+            || settings.has_load
+            || self.bounds.is_fixed()
+            || self.time == Time::Real
+        {
+            return false;
+        }
+        let requests = view
+            .steps
+            .iter()
+            .filter(|it| !it.kind.request.is_ping && it.kind.request.name != "ping");
+        let times = Vec::from_iter(requests.map(|it| it.at).chain([view.now]));
+        let rest =
+            times.windows(2).map(|it| it[1].saturating_since(it[0])).max().unwrap_or_default();
+        // It ends between two jobs.
+        view.now < times[0] + (RESTS * rest + rest / 2).min(LONGEST_LEASE)
+    }
+
     fn reason(&self, view: &View<'_>) -> Option<End> {
         let (now, baseline) = (view.now, self.plan.series().map(|it| &*it.baseline));
         // A copy that a fault has killed starts again.
@@ -224,6 +248,7 @@ impl Schedule<'_> {
             self.is_of_search && (baseline.is_some() || view.observations.contention.grants > 0);
         if (!has_own_end && !self.may_hang(view) || self.bounds.is_fixed())
             && now >= self.deadline(view)
+            && !self.awaits_jobs(view)
         {
             return Some(End::Limit);
         }

@@ -2,12 +2,15 @@
 
 use std::collections::VecDeque;
 
+use fencepost_product::Need;
+use fencepost_search::ELECTION;
+use fencepost_search::table::SERVER_DOWN;
 use fencepost_world::SimTime;
 
 use super::holds::Holds;
 use super::view::{Activity, View};
 use crate::log::Made;
-use crate::plan::{Baseline, Moment, Named, Trigger, Until, WrongClock};
+use crate::plan::{Attempt, Baseline, Moment, Named, Trigger, Until, WrongClock};
 use crate::settings::Servers;
 
 /// A run repeats at most this many faults that came at the wrong moment.
@@ -20,6 +23,11 @@ pub struct InHolds {
     /// The number of rounds that the fault `clock` has had.
     clock_rounds: usize,
     retries: usize,
+    /// The servers that have died for good, and the places of the deaths that would have left too few.
+    dead: Vec<String>,
+    left_out: Vec<usize>,
+    /// No grant shows when another shard has its new master. A fault before that could take the majority that elects it.
+    spares_servers_until: SimTime,
 }
 
 impl InHolds {
@@ -29,11 +37,19 @@ impl InHolds {
             holds,
             clock_rounds: 0,
             retries: 0,
+            dead: Vec::new(),
+            left_out: Vec::new(),
+            spares_servers_until: SimTime::ZERO,
         }
     }
 
     pub fn left(&self) -> impl Iterator<Item = (usize, Named)> {
         self.left.iter().copied()
+    }
+
+    /// Returns the places of the faults that have not begun.
+    pub fn unmade(&self) -> Vec<usize> {
+        self.left_out.iter().copied().chain(self.left().map(|it| it.0)).collect()
     }
 
     /// Returns when the next fault begins if no event comes before.
@@ -49,10 +65,12 @@ impl InHolds {
         servers: &Servers,
         view: &View<'_>,
     ) -> Option<(Made, Baseline)> {
-        let due = self.left.front().copied().filter(|_| is_free);
+        let may_begin = |it: Named| !it.hits_servers() || view.now >= self.spares_servers_until;
+        let due = self.left.front().copied().filter(|it| is_free && may_begin(it.1));
         let (copy, trigger) = self.holds.observe(activity, due.map(|it| it.1), view.now)?;
         let (step, (entry, named)) = (view.steps.iter().rposition(|it| it.copy == copy)?, due?);
-        let (baseline, mut moment) = (self.baseline(servers, view), Moment::of(&view.steps[step]));
+        let (mut baseline, mut moment) =
+            (self.baseline(servers, view), Moment::of(&view.steps[step]));
         // Another thread of the copy may have sent something since the order.
         moment.kind.request.is_of_shop |= trigger == Trigger::Order;
         let mut attempt = match named {
@@ -66,11 +84,39 @@ impl InHolds {
         };
         self.left.pop_front();
         self.holds.hit(copy);
+        if named.kills_master() {
+            baseline.home = self.kill(&mut attempt, baseline.home.as_deref(), servers, view.now);
+            if baseline.home.is_none() {
+                self.left_out.push(entry);
+                return None;
+            }
+        }
         if let Some(time) = self.holds.resumes_after(named, copy, trigger, view.now) {
             attempt.until = Until::RivalHolds(time);
         }
         let usual_hold = self.holds.usual_length();
         Some((Made { usual_hold, ..Made::new(attempt, entry, step, view.now) }, baseline))
+    }
+
+    /// Returns the server that dies in an attempt, if the others can spare one.
+    fn kill(
+        &mut self,
+        attempt: &mut Attempt,
+        home: Option<&str>,
+        servers: &Servers,
+        now: SimTime,
+    ) -> Option<String> {
+        let dead = Vec::from_iter(self.dead.iter().map(String::as_str));
+        let victim = servers.next_to_die(home, &dead)?;
+        if servers.facts.has(Need::IndependentServers) {
+            attempt.row.in_words = SERVER_DOWN.in_words;
+        } else if servers.shards.all.len() > 1 && home != Some(victim) {
+            attempt.row.in_words = "the death of another shard's master";
+            self.spares_servers_until =
+                now + 2 * servers.facts.replaces_after.unwrap_or_default() + ELECTION;
+        }
+        self.dead.push(victim.to_owned());
+        Some(victim.to_owned())
     }
 
     /// Returns what this run has shown so far. A named fault counts the real servers among the lock's servers.

@@ -55,6 +55,8 @@ impl Injected {
                 action = Action::ClockDrift { node: node.clone(), ppm };
             }
             match (&mut action, length) {
+                (Action::Crash { .. } | Action::PowerLoss { .. }, None)
+                    if attempt.keeps_server_down() => {}
                 (Action::Crash { .. }, None) => {
                     length = Some(COPY_RESTARTS_AFTER);
                     self.over = self.over.max(self.begins + COPY_RESTARTS_AFTER + TICK);

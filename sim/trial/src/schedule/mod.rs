@@ -9,13 +9,12 @@
 //! handover    when the first one ends         recovery  when the copies have got over them
 //! danger      finds a near miss               outdated, releases  two kinds of it
 //! paused_holder  when a holder with a token goes on
-//! blocked     when the item of a crashed holder has another one
+//! rounds/     plays the rounds of a plan, and needs no lock for that
 //! ending      when the run is over            view      what the runner shows and does
 //! ```
 
 mod active;
 mod at_moments;
-mod blocked;
 mod danger;
 mod ending;
 mod handover;
@@ -28,11 +27,15 @@ mod place;
 mod recovery;
 mod releases;
 mod rivals;
+mod rounds;
 mod scheduler;
 mod view;
 
+pub use self::rounds::Waits;
 pub use self::scheduler::{LoadPace, Scheduler};
-pub use self::view::{Activity, Command, Commands, Load, ORDER, Process, Transit, View};
+pub use self::view::{
+    Activity, Command, Commands, Load, LoadRequest, ORDER, Process, Proxied, Transit, Unsent, View,
+};
 
 #[cfg(test)]
 mod tests;

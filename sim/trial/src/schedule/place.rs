@@ -39,7 +39,13 @@ impl Place<'_> {
         // The outage of a quorum hits the first followers.
         facts.shard.sort_by_key(|it| attempt.spares_own_server && Some(it) == step.server.as_ref());
         let rivals = &copies.iter().filter(|it| *it != client).cloned().collect();
-        let masters = [own.as_ref(), view.lock.home.as_ref(), baseline.home.as_ref()];
+        let home = match attempt {
+            it if it.keeps_server_down() => facts.servers.first(),
+            // A named fault has chosen its server already.
+            it if it.is_named() => None,
+            _ => view.lock.home.as_ref(),
+        };
+        let masters = [own.as_ref(), home, baseline.home.as_ref()];
         let master = &masters.into_iter().flatten().chain(&facts.shard).next().cloned();
         let moment = &attempt.moment.for_search(own.or_else(|| step.server.clone()));
         let scene = Scene { facts: &facts, moment, client, rivals, master, grants: &[] };

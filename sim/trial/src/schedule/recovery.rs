@@ -7,11 +7,10 @@ use fencepost_search::table::EVERYDAY;
 use fencepost_search::{Phase, is_of_clock};
 use fencepost_world::SimTime;
 
-use super::blocked::Blocked;
 use super::injected::Injected;
 use super::view::{Activity, View};
 use crate::bounds::RECOVERY;
-use crate::lease::LONGEST_LEASE;
+use crate::lease::{Expiry, LONGEST_LEASE};
 use crate::log::{LockState, Made};
 use crate::plan::{Baseline, Orders};
 
@@ -31,12 +30,12 @@ pub struct Recovery {
     pub kept_for: Option<Duration>,
     pub last_change: SimTime,
     pub written: Option<Orders>,
-    /// The item that the fault has hit, until a copy has its lock again.
-    pub blocked: Option<Blocked>,
     /// How many more orders the run without faults has placed at the shop.
     orders_left: usize,
     /// Whether this is the first attempt of its run, so that the copies have all their work before them.
     is_first: bool,
+    /// Whether one of RedLock's servers stays down.
+    lacks_server: bool,
 }
 
 impl Recovery {
@@ -54,9 +53,10 @@ impl Recovery {
             kept_for: None,
             last_change: begins,
             written,
-            blocked: Blocked::new(made, baseline, view.steps),
+
             orders_left: baseline.orders.saturating_sub(orders.count()),
             is_first,
+            lacks_server: made.attempt.keeps_server_down(),
         }
     }
 
@@ -73,8 +73,14 @@ impl Recovery {
         baseline: &Baseline,
         view: &View<'_>,
     ) {
+        // Without lines, the vote of one server looks like a grant. Only an order shows that the copy had a majority.
+        let needs_order =
+            self.lacks_server && baseline.uses_shop && !view.observations.lines.has_any;
+        if needs_order && !matches!(activity, Activity::Ordered(_)) {
+            return;
+        }
         let is_progress = matches!(activity, Activity::Acquired(_))
-            || matches!(activity, Activity::Ordered(_)) && baseline.facts.is_role;
+            || matches!(activity, Activity::Ordered(_)) && (baseline.facts.is_role || needs_order);
         if matches!(activity, Activity::Ordered(_)) {
             self.orders_left = self.orders_left.saturating_sub(1);
         }
@@ -102,9 +108,7 @@ impl Recovery {
     ) -> bool {
         let (now, facts) = (view.now, &baseline.facts);
         let has_gone_on = self.clean_grants >= CLEAN_GRANTS || self.grants >= MOST_GRANTS;
-        if self.blocked.is_some()
-            || self.written.as_ref().is_some_and(|it| it.last() <= faults.over)
-        {
+        if self.written.as_ref().is_some_and(|it| it.last() <= faults.over) {
             return false;
         }
         // No message shows when a client of a real server looks at its clock. It does so within a lease.
@@ -130,9 +134,6 @@ impl Recovery {
     /// Whether the copies have stopped their orders, although they have work left. The judge sees neither the lock of a
     /// job, nor a holder that keeps its lock and does nothing.
     pub fn has_stopped(&self, faults: &Injected, baseline: &Baseline, view: &View<'_>) -> bool {
-        if self.blocked.is_some() {
-            return self.is_item_stuck();
-        }
         // A holder may have ended an order or two since the faults. The deadline counts from the last of them.
         let has_work = match &self.written {
             Some(written) => {
@@ -140,6 +141,18 @@ impl Recovery {
             }
             None => self.orders_left > 1,
         };
+        if self.lacks_server {
+            // A copy that fails at the first server sends nothing, so its wait does not show.
+            let grants = view.steps.last().map_or(0, |it| it.grants);
+            let has_holds_left =
+                !baseline.uses_shop && self.written.is_none() && grants + 1 < baseline.grants;
+            let is_wanted = view.observations.lines.has_any
+                && !view.lock.is_held()
+                && view.lock.waits_since().is_some_and(|it| view.now > it + RECOVERY);
+            // No run waits for the end of a longer lease.
+            return !matches!(baseline.expiry, Expiry::After(it) if it > LONGEST_LEASE)
+                && (is_wanted || self.is_first && (has_work || has_holds_left));
+        }
         let is_kept = view.lock.is_held() && view.lock.waits_since().is_some();
         self.is_first && has_work && (baseline.has_jobs || is_kept)
     }
@@ -150,10 +163,6 @@ impl Recovery {
         self.grants >= MOST_GRANTS && self.served.len() == 1 && has_rival && self.kept_for.is_some()
     }
 
-    pub fn is_item_stuck(&self) -> bool {
-        self.is_first && self.blocked.as_ref().is_some_and(Blocked::is_stuck)
-    }
-
     /// Returns the time after which the attempt no longer waits for the copies.
     pub fn deadline(
         &self,
@@ -162,12 +171,10 @@ impl Recovery {
         baseline: &Baseline,
         view: &View<'_>,
     ) -> SimTime {
-        if let Some(blocked) = &self.blocked {
-            return blocked.stuck_from + baseline.facts.stuck_after;
-        }
         let servers = if made.attempt.hits_servers() { RECOVERY } else { Duration::ZERO };
-        let unseen_lease =
-            if self.has_stopped(faults, baseline, view) { LONGEST_LEASE } else { Duration::ZERO };
+        let is_lease_seen = self.lacks_server && baseline.expiry != Expiry::Unknown;
+        let may_expire = !is_lease_seen && self.has_stopped(faults, baseline, view);
+        let unseen_lease = if may_expire { LONGEST_LEASE } else { Duration::ZERO };
         let patience =
             baseline.facts.stuck_after.max(unseen_lease) + servers + 2 * (baseline.hold + EVERYDAY);
         faults.over.max(self.written.as_ref().map_or(self.last_change, Orders::last)) + patience

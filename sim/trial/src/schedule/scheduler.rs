@@ -13,9 +13,10 @@ use super::ending::{Ending, Idle, Schedule};
 use super::holds::Holds;
 use super::in_holds::InHolds;
 use super::injected::COPY_RESTARTS_AFTER;
+use super::rounds::{InRounds, Waits};
 use super::view::{Activity, Commands, Transit, View};
 use crate::bounds::Bounds;
-use crate::log::{End, Made, Span};
+use crate::log::{End, Made, RoundsRecord, Span};
 use crate::plan::{Faults, Plan};
 use crate::settings::Settings;
 use crate::time::{Time, seconds};
@@ -42,6 +43,8 @@ pub struct Scheduler<'p> {
     plan: &'p Plan,
     pub bounds: Bounds,
     source: Source<'p>,
+    /// It takes the place of the source and of the ending.
+    rounds: Option<InRounds<'p>>,
     active: Option<Active>,
     made: Vec<Made>,
     /// The number of steps that it has seen.
@@ -58,7 +61,7 @@ impl<'p> Scheduler<'p> {
         let source = match &plan.faults {
             Faults::AtMoments(series) => Source::AtMoments(AtMoments::new(series)),
             // No search follows a run in real time.
-            Faults::None if time == Time::Virtual => Source::None,
+            Faults::None | Faults::InRounds(_) if time == Time::Virtual => Source::None,
             _ => {
                 let holds = Holds::new(plan.seed, settings.has_verify).in_time(time);
                 Source::InHolds(InHolds::new(plan.named(), holds))
@@ -69,6 +72,7 @@ impl<'p> Scheduler<'p> {
             plan,
             bounds: Bounds::of(settings, plan, time),
             source,
+            rounds: plan.rounds().map(|it| InRounds::new(settings, it)),
             active: None,
             made: Vec::new(),
             seen: 0,
@@ -81,6 +85,10 @@ impl<'p> Scheduler<'p> {
 
     /// Follows the events, and begins or ends an attempt. Returns whether a fault has begun or ended.
     pub fn turn(&mut self, activity: &[Activity], transits: &[Transit], view: &View<'_>) -> bool {
+        if let Some(rounds) = &mut self.rounds {
+            rounds.turn(view, &mut self.commands);
+            return !self.commands.is_empty();
+        }
         // A run that closes begins no more faults, and still ends a named one.
         if self.ending.is_closing() && self.current().is_none_or(|it| !it.attempt.is_named()) {
             return false;
@@ -135,6 +143,9 @@ impl<'p> Scheduler<'p> {
 
     /// Returns why the run is over, if it is. The copies have started at `began`.
     pub fn end(&mut self, began: SimTime, view: &View<'_>) -> Option<End> {
+        if let Some(rounds) = &self.rounds {
+            return rounds.end();
+        }
         let (has_more, usual_hold) = match &self.source {
             Source::InHolds(it) => (it.left().next().is_some(), it.holds.usual_length()),
             Source::AtMoments(it) => (it.has_more(), None),
@@ -161,13 +172,30 @@ impl<'p> Scheduler<'p> {
         !matches!(self.source, Source::InHolds(_))
     }
 
+    /// Returns what has to wait until the next turn. `None` unless the plan has rounds.
+    pub fn waits(&self) -> Option<&Waits> {
+        Some(&self.rounds.as_ref()?.waits)
+    }
+
+    pub fn take_rounds(&mut self, now: SimTime) -> RoundsRecord {
+        self.rounds.take().map(|it| it.finish(now)).unwrap_or_default()
+    }
+
     /// Returns the attempt that lasts.
     pub fn current(&self) -> Option<&Made> {
         Some(&self.active.as_ref()?.made)
     }
 
+    /// Whether the case `server-down` has begun. It is the last attempt of its run.
+    pub fn keeps_server_down(&self) -> bool {
+        self.current().or(self.made.last()).is_some_and(|it| it.attempt.keeps_server_down())
+    }
+
     /// Returns when a fault begins or ends if no event comes before.
     pub fn next_time(&self) -> Option<SimTime> {
+        if let Some(waits) = self.waits() {
+            return waits.next_turn;
+        }
         let of_fault = match (&self.active, &self.source) {
             (Some(active), _) => active.next_time(),
             (None, Source::InHolds(it)) => it.next_time(),
@@ -183,7 +211,10 @@ impl<'p> Scheduler<'p> {
 
     /// Returns the real server that has to stall, and until when.
     pub fn stalled_server(&self) -> Option<(&str, SimTime)> {
-        self.active.as_ref()?.stalled_server()
+        match self.waits() {
+            Some(waits) => waits.stall.as_ref().map(|it| (&*it.0, it.1)),
+            None => self.active.as_ref()?.stalled_server(),
+        }
     }
 
     /// Returns the least time between two answers of the shop.
@@ -206,7 +237,7 @@ impl<'p> Scheduler<'p> {
         match (&self.active, &self.source) {
             _ if self.plan.ends_at.is_some_and(|at| now >= at) => LoadPace::Stopped,
             (None, Source::AtMoments(it)) if misses_copy && it.has_more() => LoadPace::Stopped,
-            (Some(active), _) if active.awaits_item(now) => LoadPace::Stopped,
+
             (Some(active), _) if active.has_enough_load(steps, now) => LoadPace::Slow,
             _ => LoadPace::Full,
         }
@@ -214,6 +245,9 @@ impl<'p> Scheduler<'p> {
 
     /// Returns when a copy starts again that has ended because of a fault. Many leaders exit when they lose their role.
     pub fn restart(&mut self, copy: usize, view: &View<'_>) -> Option<SimTime> {
+        if let Some(rounds) = &mut self.rounds {
+            return rounds.restart(view.now);
+        }
         if self.is_of_search() {
             return self.active.as_mut()?.restart(view.processes.len(), view.now);
         }
@@ -233,8 +267,17 @@ impl<'p> Scheduler<'p> {
         };
         let lease =
             lease.filter(|it| millis(*it) > 0).map(|it| format!(" (lease {})", seconds(it)));
-        let so_far = count(grants, "grant", "grants");
+        let so_far = if self.plan.reading.infers_jobs {
+            count(grants, "job", "jobs")
+        } else {
+            count(grants, "grant", "grants")
+        };
         match (self.current(), next) {
+            (None, None)
+                if self.plan.named().is_empty() && (grants > 0 || self.settings.has_verify) =>
+            {
+                "the copies work without faults".to_owned()
+            }
             _ if grants == 0 => "no grant and no `fencepost: acquired` so far".to_owned(),
             (Some(made), _) => format!(
                 "{so_far}; {} until another copy has worked{}",
@@ -258,7 +301,7 @@ impl<'p> Scheduler<'p> {
     ) -> (Vec<Made>, Vec<usize>, Span) {
         self.made.extend(self.active.map(|it| it.break_off(end == End::AllEnded, now)));
         let unmade = match &self.source {
-            Source::InHolds(it) => it.left().map(|it| it.0).collect(),
+            Source::InHolds(it) => it.unmade(),
             _ => Vec::new(),
         };
         let closed = self.ending.closed().unwrap_or(now);

@@ -1,12 +1,15 @@
 //! What the runner shows the scheduler, and what the scheduler may ask of it.
 
+use std::time::Duration;
+
 use fencepost_core::machine::ConnectionId;
 use fencepost_faults::Fault;
 use fencepost_search::Phase;
+use fencepost_wire::Request;
 use fencepost_world::SimTime;
 use fencepost_world::history::{FaultId, MessageId};
 
-use crate::log::{LockCommands, LockState, Observations};
+use crate::log::{LockCommands, LockState, Observations, Traffic};
 use crate::step::Step;
 
 /// The history of a run takes no more memory than this.
@@ -27,6 +30,44 @@ pub struct View<'v> {
     pub load: Option<Load>,
     /// The size of the history in bytes.
     pub memory: u64,
+    /// Only rounds have these three.
+    pub traffic: &'v Traffic,
+    pub unsent: &'v [Unsent],
+    pub proxy: Option<&'v Proxied>,
+}
+
+/// A request that a copy has written, and that the runner has not passed on yet.
+#[derive(Clone, Debug)]
+pub struct Unsent {
+    pub id: u64,
+    pub copy: usize,
+    pub server: String,
+    pub request: Request,
+    pub since: SimTime,
+}
+
+/// The state of the proxy between the load and the copies of a service.
+#[derive(Clone, Debug, Default)]
+pub struct Proxied {
+    pub requests: Vec<LoadRequest>,
+    /// For how long the load's clock has run.
+    pub clock: Duration,
+    /// Whether each copy takes connections.
+    pub listens: Vec<bool>,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub struct LoadRequest {
+    pub copy: usize,
+    /// How many requests the load has sent to this copy before. `None` for one that a probe has added.
+    pub number: Option<usize>,
+    pub fingerprint: u64,
+    /// The time of its arrival on the load's clock.
+    pub since: Duration,
+    /// The place of its last call, once the copy has got it.
+    pub call: Option<usize>,
+    /// Whether the load gets the answer.
+    pub is_returned: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -103,6 +144,19 @@ pub enum Command {
     /// The times of the fault count from now. The faults of a run are numbered in the order of these commands.
     Begin(Fault),
     End(FaultId),
+    /// Sends SIGTERM to this copy.
+    Terminate(usize),
+    /// Drops all further answers on the connection of this unsent request.
+    Silence(u64),
+    /// Gives the request of the load at this place to its copy. An earlier answer is dropped.
+    Forward(usize),
+    /// Gives its answer to the load.
+    Return(usize),
+    /// Sends it once more, without the load's knowledge.
+    Repeat {
+        request: usize,
+        copy: usize,
+    },
 }
 
 /// The commands that the runner has yet to carry out.
@@ -121,6 +175,14 @@ impl Commands {
 
     pub(super) fn end(&mut self, fault: FaultId) {
         self.list.push(Command::End(fault));
+    }
+
+    pub(super) fn push(&mut self, command: Command) {
+        self.list.push(command);
+    }
+
+    pub(super) const fn is_empty(&self) -> bool {
+        self.list.is_empty()
     }
 
     pub fn take(&mut self) -> Vec<Command> {

@@ -45,11 +45,23 @@ impl Answer {
 
 /// Names the last fault before the first of the worst violations.
 fn cause(Judged { log, findings }: &Judged, settings: &Settings) -> Option<String> {
-    let (violations, is_series) = (&findings.verdict.violations, log.plan.series().is_some());
+    let (violations, is_series) =
+        (&findings.verdict.violations, log.plan.series().is_some() || log.plan.rounds().is_some());
     // A search shows a run with accepted violations only because of them.
     let counts = |kind| !settings.accepts(kind) || is_series && !findings.has_failed;
     let failures = violations.iter().filter(|it| counts(it.kind));
     let worst = failures.clone().rev().max_by_key(|it| Level::of([it.kind]))?;
+    if let Some(played) = log.rounds.played.iter().rfind(|it| it.began <= worst.at) {
+        let result = result(&Vec::from_iter(failures.map(|it| it.kind)));
+        let others = Some(log.rounds.played.len())
+            .filter(|it| *it > 1)
+            .map(|it| format!(", in a run with {it} faults"));
+        return Some(format!(
+            "{} That {result}{}.",
+            log.sentence_of_round(played)?,
+            others.unwrap_or_default()
+        ));
+    }
     let before = &log.made[..log.made.partition_point(|it| it.began <= worst.at)];
     let Some(last) = before.last() else { return Some(NO_FAULT_NEEDED.to_owned()) };
     let since = failures.filter(|it| it.at >= last.began).map(|it| it.kind);
@@ -73,9 +85,11 @@ fn waits(Judged { log, findings }: &Judged) -> Option<String> {
             format!("copy {} waits for a lock that it has left behind itself", copy + 1)
         }
         Some(other) => format!("copy {} waits for copy {}", copy + 1, other + 1),
-        None => format!("copy {} waits for a lock that no copy has", copy + 1),
+        None => format!("copy {} waits for the lock", copy + 1),
     };
     let clauses = Vec::from_iter(log.lock.waits.iter().take(MOST_WAITS).map(clause));
-    (findings.rank() == (true, Level::GetsStuck) && !clauses.is_empty())
-        .then(|| format!("At the end, {}.", clauses.join(", and ")))
+    (findings.rank() == (true, Level::GetsStuck)
+        && !clauses.is_empty()
+        && log.plan.rounds().is_none())
+    .then(|| format!("At the end, {}.", clauses.join(", and ")))
 }

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use fencepost_product::{Act, Need, Row, Sizes, Target, Then};
-use fencepost_search::table::{CUT, HOLDER_KILLED, KILLED_LATE_WRITE, PAUSE};
+use fencepost_search::table::{CUT, HOLDER_KILLED, KILLED_LATE_WRITE, PAUSE, SERVER_DOWN};
 use fencepost_search::{Limits, Phase, Sum};
 use fencepost_wire::Purpose;
 
@@ -14,6 +14,9 @@ use crate::plan::{Arrival, Attempt, Baseline, SLOWER_WAY};
 /// A fault of a copy meets every moment. An outage takes long and has many rows and sizes. Each of them meets the central
 /// moments, and they take turns at the others.
 pub fn attempts(rows: &[Row], limits: &Limits, baseline: &Baseline) -> Vec<Attempt> {
+    if rows.iter().any(|it| it.name == SERVER_DOWN.name) {
+        return with_server_down(rows, baseline);
+    }
     let variants: Vec<_> = rows
         .iter()
         .flat_map(|row| sizes(row, limits, baseline).into_iter().map(move |size| (row, size)))
@@ -58,6 +61,23 @@ pub fn attempts(rows: &[Row], limits: &Limits, baseline: &Baseline) -> Vec<Attem
         let row =
             Row { name: HOLDER_KILLED.name, in_words: HOLDER_KILLED.in_words, ..KILLED_LATE_WRITE };
         all.extend(moments_of(baseline, &row).map(|it| Attempt::new(&row, Some(SLOWER_WAY), it)));
+    }
+    all
+}
+
+/// Each of these attempts takes a run, and all later requests meet its dead server. So the rows share only the grant, and
+/// take turns at the other moments. A rival that starts anew stands for the requests that open a connection.
+fn with_server_down(rows: &[Row], baseline: &Baseline) -> Vec<Attempt> {
+    let mut all = Vec::new();
+    for (turn, row) in rows.iter().enumerate() {
+        let (grants, others): (Vec<_>, Vec<_>) = moments_of(baseline, row)
+            .filter(|it| !it.kind.request.opens_connection && !it.kind.request.loads_script)
+            .partition(|it| it.kind.phase == Phase::Start);
+        let attempt = |moment| Attempt::new(row, None, moment);
+        if let Some(grant) = grants.first().or(others.first()).copied().map(attempt) {
+            all.extend([grant.clone(), Attempt { new_rival: Some(Arrival::WhenBack), ..grant }]);
+        }
+        all.extend(others.into_iter().skip(turn).step_by(rows.len()).map(attempt));
     }
     all
 }

@@ -9,6 +9,8 @@ use fencepost_search::table::{self, ALL_LIMITS, CUT, LATE_WRITE, NO_FAULT, PAUSE
 use fencepost_search::{Goal, Limits};
 use fencepost_world::judge::{Level, ViolationKind};
 
+use super::gate::probe_cases;
+use super::rounds::{Player, Survey};
 use super::runner::{Judged, RunError, Runner};
 use super::search::Search;
 use super::summary::{self, GroupResult, NOTICED};
@@ -64,6 +66,16 @@ pub fn margins(
 ) -> Result<Margins, RunError> {
     let mut search = Search::new(runner, first, limits, true);
     search.run(only)?;
+    if first.log.plan.reading.infers_jobs
+        && !search.parts.is_empty()
+        && let Survey::Ready(mut player) =
+            Player::survey(runner, &first.log.plan, Some(&first.log), table::EVERYDAY)?
+    {
+        let mut rows = search.limits.rows(&search.baseline.facts);
+        rows.retain(|row| search.parts.iter().any(|it| it.name == row.name));
+        probe_cases(&mut player, &rows, &search.limits)?;
+        search.add_rounds(player.parts, player.runs);
+    }
     let mut kinds = first.findings.verdict.kinds();
     kinds.extend(search.within().flat_map(|it| &it.kinds));
     let mut of_parts = search.parts.iter().filter_map(|part| worst(search.within_of(part)));

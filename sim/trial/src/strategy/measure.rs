@@ -9,7 +9,6 @@ use fencepost_search::{Phase, State};
 use fencepost_wire::Purpose;
 use fencepost_world::judge::{self, HoldEnd, ViolationKind};
 
-use super::items::Items;
 use super::moments::Found;
 use crate::bounds::LEAST_STUCK;
 use crate::lease::LONGEST_LEASE;
@@ -37,11 +36,8 @@ pub fn baseline(settings: &Settings, log: &Log) -> Baseline {
     let usual = lengths.get(lengths.len() / 2).copied().unwrap_or_default();
     let usual = if is_role { usual.min(lock.expiry.enough()) } else { usual };
     let writes_after = at_tick(usual).saturating_sub(2 * TICK);
-    let Found { mut moments, other_renewals } =
+    let Found { moments, other_renewals } =
         Found::of(settings, log, writes.as_ref(), is_role, [usual, writes_after]);
-    let items = if shop.is_used { Items::default() } else { Items::of(log) };
-    moments.extend(items.moments);
-
     let mut facts = log.lock.facts.clone();
     // A service may connect as it starts. Its wait for the load is no rest between two requests.
     let start = steps.partition_point(|it| settings.has_load && it.grants == 0);
@@ -77,8 +73,7 @@ pub fn baseline(settings: &Settings, log: &Log) -> Baseline {
         is_scheduled: false,
         real_servers: settings.servers.real.clone(),
         writes,
-        items: items.watched,
-        unwatched_lock: items.unwatched,
+        items: Default::default(),
         silence: steps.iter().map(|it| it.silent_for).max().unwrap_or_default(),
         steps_of_grant: steps.len() / grants.max(1) as usize,
     }

@@ -5,6 +5,7 @@
 //! seeds      `--seeds`                               replay    `--plan`
 //! answer     the run that a report shows             shrink    makes its plan smaller
 //! confirm    the two requests that have lost data    ahead     tasks on spare cores
+//! gate       which faults are made in rounds         rounds/   two jobs that meet, and a probe
 //! search     each row of the table within limits     summary   what its results add up to
 //! sweep      the rows of one margin or case          progress  counts the planned faults
 //! margin     the sizes of one fault                  timers    a pass on a real server
@@ -18,7 +19,7 @@ mod ahead;
 mod answer;
 mod cases;
 mod confirm;
-mod items;
+mod gate;
 mod margin;
 mod margins;
 mod measure;
@@ -29,6 +30,7 @@ mod races;
 mod reading;
 mod relevance;
 mod replay;
+mod rounds;
 mod runner;
 mod runs;
 mod search;
@@ -50,7 +52,7 @@ pub use self::replay::{Measuring, measure_and_replay, replay};
 pub use self::runner::{Judged, RunError, Runner, Task, run};
 pub use self::seeds::{Seed, Seeds, seeds};
 pub use self::summary::GroupResult;
-pub use self::verdict::{Scope, case_names, verdict};
+pub use self::verdict::{Scope, after_named, case_names, first_plan, verdict};
 
 #[cfg(test)]
 mod tests;

@@ -195,21 +195,11 @@ fn first_and_last(steps: &[&Step], is_role: bool) -> Vec<Moment> {
                     .iter()
                     .any(|it| it.is_to_simulated() && releases.contains(&(it.copy, it.at))),
                 is_after_release,
-                is_of_start: false,
-                is_before_keepalive: false,
-                item: None,
-                value: None,
-                work: None,
-                is_after_work: false,
                 count: same.len(),
-                is_next: false,
-                unread_answers: 0,
-                grants: 0,
-                writes: 0,
                 servers_before,
                 held_for,
                 silent_for,
-                delay: zero,
+                ..Moment::default()
             };
             let latest = same.iter().rfind(|it| moment.is_at(it)).map_or(0, |it| it.grants);
             // The copies need work for the time after the fault.

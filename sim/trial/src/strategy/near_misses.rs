@@ -27,8 +27,10 @@ pub fn attempts(tried: &[Tried], baseline: &Baseline) -> Vec<Attempt> {
             overlaps.into_iter().flat_map(|it| moved(it, baseline)).collect()
         }
         Some(Level::NotJudged) => {
+            // No copy reconnects to a server that stays down.
+            let has_reconnects = |it: &Attempt| it.hits_servers() && !it.keeps_server_down();
             let missed =
-                faults(tried.iter().filter(|it| it.lacked_rival && it.attempt.hits_servers()));
+                faults(tried.iter().filter(|it| it.lacked_rival && has_reconnects(&it.attempt)));
             missed.into_iter().flat_map(|it| retimed(it, baseline)).collect()
         }
         _ => Vec::new(),

@@ -1,5 +1,6 @@
 //! Learns from a first run how to find the holds of a program that prints no lines, or that has many locks.
 
+use super::rounds::needs_no_holds;
 use crate::check::check;
 use crate::log::{End, Log};
 use crate::plan::{Faults, Reading};
@@ -10,8 +11,10 @@ pub fn learn_reading(settings: &Settings, log: &Log) -> Option<Reading> {
     let (known, uses_shop) = (&log.plan.reading, log.observations.shop.is_used);
     let mut learnt = known.clone();
     // Only the first run of a search may learn this. Later ones have to repeat its steps.
-    if matches!(log.plan.faults, Faults::None) && known.hidden_writes.is_empty() {
-        learnt.hidden_writes.clone_from(&log.observations.jobs.hidden_writes);
+    let is_first = matches!(log.plan.faults, Faults::None)
+        || log.plan.rounds().is_some_and(|it| it.list.is_empty());
+    if is_first && known.hidden_writes.is_empty() {
+        learnt.hidden_writes.clone_from(&log.observations.statements.hidden_writes);
     }
     let has_data = uses_shop || settings.has_verify && log.copies.iter().all(|it| !it.failed);
     let is_blind = log.is_silent() && !log.has_grants();
@@ -26,6 +29,21 @@ pub fn learn_reading(settings: &Settings, log: &Log) -> Option<Reading> {
         && has_data
         && !uses_shop
         && !check(settings, log).has_failed;
+    // A service has ended each request, so its data is wrong whatever its holds are.
+    let is_enough = |has_passed| {
+        if has_passed {
+            log.plan.is_for_rounds && needs_no_holds(settings, log)
+        } else {
+            settings.has_load && log.span.end == End::AllEnded
+        }
+    };
+    let is_judged = is_blind
+        && !known.infers_holds
+        && log.shows_data()
+        && log.verification.as_ref().is_some_and(|it| is_enough(it.passed));
+    if is_judged || log.plan.rounds().is_some() {
+        return (learnt != *known && log.span.end != End::Interrupted).then_some(learnt);
+    }
     if is_blind && has_data && (!known.infers_holds || infers_jobs && !known.infers_jobs) {
         (learnt.infers_holds, learnt.infers_jobs) = (true, infers_jobs);
         learnt.probes_leases = settings.servers.has_stand_in && !uses_shop && !infers_jobs;

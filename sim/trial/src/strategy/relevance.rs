@@ -41,10 +41,6 @@ fn statement_matters(moment: &Moment, row: &Row, purpose: Purpose) -> bool {
 }
 
 fn matters(moment: &Moment, row: &Row, baseline: &Baseline) -> bool {
-    // No other fault leaves more of a lock behind.
-    if moment.item.is_some() {
-        return row.target == Target::Client && matches!(row.act, Act::Kill | Act::PowerLoss);
-    }
     if let Some(purpose) = moment
         .kind
         .request

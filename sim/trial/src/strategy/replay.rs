@@ -2,16 +2,19 @@
 
 use std::sync::Arc;
 
+use fencepost_search::table::EVERYDAY;
 use fencepost_search::{Limits, Phase};
 use fencepost_wire::Purpose;
+use fencepost_world::words::count;
 
 use super::answer::Answer;
 use super::progress::Progress;
 use super::relevance::moments_of;
+use super::rounds::{Player, Survey, Wanted};
 use super::runner::{self, RunError, Runner, run_unless_stopped};
 use super::search::Search;
-use super::tried::doubt_of;
-use super::verdict::smallest;
+use super::tried::{doubt_of, worst};
+use super::verdict::{first_plan, smallest};
 use crate::check::{Doubt, doubt, has_nothing_to_judge};
 use crate::log::{Log, Made};
 use crate::plan::{Attempt, Baseline, Faults, Moment, Plan, Series, Writes};
@@ -27,26 +30,17 @@ pub struct Measuring {
     /// See [`Baseline::is_scheduled`].
     pub keeps_schedule: bool,
     pub needs_lease: bool,
-    /// The item of each attempt, as a place among [`Baseline::like_moments`].
-    pub items: Vec<Option<usize>>,
 }
 
 impl Measuring {
     pub fn of(plan: &Plan, stock: u64) -> Self {
-        let Some(Series { attempts, baseline, .. }) = plan.series() else {
+        let Some(Series { baseline, .. }) = plan.series() else {
             return Self { stock, ..Self::default() };
-        };
-        let item = |Attempt { moment, .. }: &Attempt| {
-            let is_it = |it: &Moment| {
-                (&it.item, &it.value, &it.work) == (&moment.item, &moment.value, &moment.work)
-            };
-            moment.item.as_ref().map(|_| baseline.like_moments(moment).position(is_it).unwrap_or(0))
         };
         Self {
             stock,
             keeps_schedule: baseline.is_scheduled,
             needs_lease: baseline.real_lease.is_some(),
-            items: attempts.iter().map(item).collect(),
         }
     }
 }
@@ -57,7 +51,7 @@ pub fn measure_and_replay(
     plan: &Plan,
     how: &Measuring,
 ) -> Result<Answer, RunError> {
-    if matches!(plan.faults, Faults::None) {
+    if matches!(plan.faults, Faults::None) || needs_rounds(plan) {
         return replay(runner, plan);
     }
     let first = runner::run(runner, &Plan { stock: how.stock, ..plan.with(Faults::None) })?;
@@ -73,27 +67,16 @@ pub fn measure_and_replay(
         if how.needs_lease {
             search.measure_lease()?;
         }
-        for (Attempt { moment, .. }, place) in series.attempts.iter_mut().zip(&how.items) {
-            if let Some(like) =
-                place.and_then(|it| search.baseline.like_moments(moment).nth(it).cloned())
-            {
-                (moment.item, moment.value, moment.work) = (like.item, like.value, like.work);
-            }
-        }
         series.baseline = search.baseline;
     }
-    // In a changed program, the place of an item may stand for another one.
-    let of_item = how.items.iter().rposition(Option::is_some).map(|it| &plan.attempts()[it]);
-    answer(runner, &plan, of_item)
+    replay(runner, &plan)
 }
 
 /// Returns the answer for the run of a saved plan. A pass counts only if each of its attempts could have done harm.
 pub fn replay(runner: &dyn Runner, plan: &Plan) -> Result<Answer, RunError> {
-    answer(runner, plan, None)
-}
-
-/// `unsure` is an attempt that may miss its step without a sign.
-fn answer(runner: &dyn Runner, plan: &Plan, unsure: Option<&Attempt>) -> Result<Answer, RunError> {
+    if needs_rounds(plan) {
+        return in_rounds(runner, plan);
+    }
     let (mut run, settings) = (runner::run(runner, plan)?, runner.settings());
     if let Some(renewed) = with_new_writes(runner, &run.log)? {
         run = runner::run(runner, &renewed)?;
@@ -111,8 +94,7 @@ fn answer(runner: &dyn Runner, plan: &Plan, unsure: Option<&Attempt>) -> Result<
         });
     }
     let is_timed = |it: &&Attempt| it.began_after.is_some() && !it.moment.delay.is_zero();
-    if let Some(timed) =
-        plan.attempts().iter().rfind(is_timed).or(unsure).filter(|_| !run.findings.has_failed)
+    if let Some(timed) = plan.attempts().iter().rfind(is_timed).filter(|_| !run.findings.has_failed)
     {
         answer = at_all_moments(runner, plan, timed, answer)?;
     }
@@ -120,6 +102,73 @@ fn answer(runner: &dyn Runner, plan: &Plan, unsure: Option<&Attempt>) -> Result<
         !answer.run.findings.has_failed && answer.doubts.is_empty() && !runner.is_stopped();
     answer.causes.extend(has_passed.then(|| GONE.to_owned()));
     Ok(answer)
+}
+
+fn needs_rounds(plan: &Plan) -> bool {
+    plan.rounds().is_some() || plan.attempts().iter().any(|it| it.moment.item.0)
+}
+
+/// A fix may move a step or add one. So the fault of a round meets all steps before its plan passes.
+fn in_rounds(runner: &dyn Runner, plan: &Plan) -> Result<Answer, RunError> {
+    let answer = |run| Answer::of(Arc::new(run), runner.settings());
+    let calm = || {
+        runner::run(
+            runner,
+            &first_plan(&Plan { reading: Default::default(), ..plan.with(Faults::None) }),
+        )
+        .map(answer)
+    };
+    let longest_stop = plan.rounds().map_or(EVERYDAY, |it| it.longest_stop);
+    let mut player = match Player::survey(runner, plan, None, longest_stop)? {
+        Survey::Ready(player) => player,
+        Survey::Failed(run) => return Ok(answer(*run)),
+        Survey::NoJobs => return Ok(Answer { doubts: vec![no_rounds()], ..calm()? }),
+    };
+    let same = match plan.rounds().map(|it| player.replay(it)).transpose()?.flatten().map(answer) {
+        Some(same) if same.run.findings.has_failed => return Ok(same),
+        same => same,
+    };
+    let saved = plan.rounds().map_or(&[][..], |it| &it.list).iter().map(Wanted::like);
+    let older = plan
+        .attempts()
+        .iter()
+        .filter(|it| it.moment.item.0)
+        .map(|it| Wanted { rows: vec![(it.row, it.size)], ..Wanted::default() });
+    let mut all = Vec::new();
+    for wanted in saved.chain(older) {
+        if !all.contains(&wanted) && player.results().all(|it| !it.has_failed) {
+            player.play(&wanted)?;
+        }
+        all.push(wanted);
+    }
+    if let Some(run) =
+        worst(player.results()).filter(|it| it.has_failed).and_then(|it| it.run.clone())
+    {
+        return Ok(Answer::of(run, runner.settings()));
+    }
+    let (mut passed, rounds) = (same.map_or_else(calm, Ok)?, player.results().count() as u64);
+    passed.doubts.extend(
+        player
+            .results()
+            .find_map(|it| it.doubt.clone())
+            .or((rounds == 0 && !all.is_empty()).then(no_rounds)),
+    );
+    passed.extent = Some(format!(
+        "{}, in {}",
+        count(rounds, "round", "rounds"),
+        count(player.runs, "run", "runs")
+    ));
+    let has_passed =
+        !passed.run.findings.has_failed && passed.doubts.is_empty() && !runner.is_stopped();
+    passed.causes.extend(has_passed.then(|| GONE.to_owned()));
+    Ok(passed)
+}
+
+fn no_rounds() -> Doubt {
+    doubt(
+        "The plan needs two jobs on the same data, and none came.",
+        "Run the command without `--plan`.",
+    )
 }
 
 /// A fix may change the writes by which the plan knows an order. The copies then only seem to have stopped.
@@ -175,9 +224,7 @@ fn weakness(made: &Made, settings: &Settings, log: &Log) -> Option<Doubt> {
     // A fix may change the writes by which the plan knows an order. So any write shows that the copies go on.
     let over = made.began + made.attempt.moment.delay + made.size;
     let has_written = log.steps.iter().any(|it| it.at > over && it.is(Phase::Sent, Purpose::Write));
-    let has_recovered = made.aftermath.is_settled
-        || has_written && !made.aftermath.has_blocked_item
-        || made.attempt.pairs.is_some();
+    let has_recovered = made.aftermath.is_settled || has_written || made.attempt.pairs.is_some();
     let is_weak = made.aftermath.near_miss.is_some() || !has_recovered;
     is_weak.then(|| doubt_of(made, settings, log)).flatten()
 }

@@ -29,6 +29,11 @@ pub trait Runner {
         self.tell(failure);
     }
 
+    /// Returns the real time of the last run. Only the line of progress uses it.
+    fn last_run_took(&self) -> Option<std::time::Duration> {
+        None
+    }
+
     /// Does the tasks with the numbers below `count`, side by side if it can. It ends early if the user says so.
     fn share(&self, count: usize, task: Task<'_>) -> Result<(), RunError>;
 }

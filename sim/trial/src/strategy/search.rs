@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use fencepost_product::{Group, Row, Sizes};
-use fencepost_search::table::{self, ALL_LIMITS, CUT, EVERYDAY, PAUSE};
+use fencepost_search::table::{self, ALL_LIMITS, CUT, EVERYDAY, LATE_WRITE, PAUSE};
 use fencepost_search::{Goal, Limits, State, is_of_clock};
 use fencepost_world::judge::Level;
 
@@ -13,7 +13,7 @@ use super::runner::{Judged, RunError, Runner, each};
 use super::runs::{Runs, is_decided};
 use super::sweep::Shared;
 use super::tried::{Part, Tried};
-use super::{ahead, cases, measure, sizes};
+use super::{ahead, cases, measure, races, sizes};
 use crate::check::{Doubt, doubt};
 use crate::log::End;
 use crate::plan::{Attempt, Baseline};
@@ -37,6 +37,8 @@ pub struct Search<'s> {
     /// Why no fault was tried.
     pub obstacle: Option<Doubt>,
     pub progress: Progress,
+    /// How many of the results are those of rounds.
+    pub rounds: usize,
 }
 
 impl<'s> Search<'s> {
@@ -58,6 +60,7 @@ impl<'s> Search<'s> {
             left: Vec::new(),
             obstacle,
             progress: Progress::default(),
+            rounds: 0,
         }
     }
 
@@ -91,6 +94,31 @@ impl<'s> Search<'s> {
         }
         self.add_sums(&by_name, sums)?;
         self.progress.finish_part(ALL_LIMITS.name);
+        Ok(())
+    }
+
+    /// Adds the results of rounds, each to the part of its fault.
+    pub fn add_rounds(&mut self, parts: Vec<Part>, runs: u64) {
+        for part in parts {
+            self.rounds += part.tried.len();
+            match self.parts.iter_mut().find(|it| it.name == part.name) {
+                Some(known) => known.append(part),
+                None => self.parts.push(part),
+            }
+        }
+        self.parts.iter_mut().take(1).for_each(|it| it.runs += runs);
+    }
+
+    /// Lets two copies send each write together, for all orders of a run.
+    pub fn race_writes(&mut self) -> Result<(), RunError> {
+        let (mut runs, size) = (
+            self.runs(LATE_WRITE.name),
+            self.limits.of(LATE_WRITE.name).unwrap_or(EVERYDAY).min(EVERYDAY),
+        );
+        let all = races::attempts(&LATE_WRITE, size, &self.baseline).into_iter();
+        runs.make(all.filter(|it| it.pairs.is_some() && !size.is_zero()).collect())?;
+        let part = runs.part;
+        self.parts.push(part);
         Ok(())
     }
 

@@ -55,7 +55,7 @@ pub fn groups(search: &Search<'_>) -> Vec<GroupResult> {
                     && !search.runner.is_stopped()
                     && !search.is_decided(Group::Everyday) =>
             {
-                untried("your limits leave it out")
+                untried("outside of your limits")
             }
             _ if search.is_decided(Group::Everyday) => {
                 untried("an everyday fault loses data already")
@@ -100,21 +100,10 @@ fn general_doubts(search: &Search<'_>) -> Vec<Doubt> {
         .runner
         .is_stopped()
         .then(|| doubt(format!("The search was broken off.{left}"), "Give it more time."));
-    [stopped, search.obstacle.clone(), untried, close_limits(search), unwatched_lock(search)]
+    [stopped, search.obstacle.clone(), untried, close_limits(search)]
         .into_iter()
         .flatten()
         .collect()
-}
-
-fn unwatched_lock(search: &Search<'_>) -> Option<Doubt> {
-    let may_crash = search.within().any(|it| it.attempt.kills_copy());
-    let key = search.baseline.unwatched_lock.as_ref().filter(|_| may_crash)?;
-    Some(doubt(
-        format!(
-            "The copies take `{key}` without a lease of at most 10 minutes, and too seldom to show whether a crash leaves it behind."
-        ),
-        "Set such a lease in the command that takes the lock, or let the copies work on that item more often.",
-    ))
 }
 
 /// Whether two holders lose data can depend on a millisecond.
@@ -176,10 +165,17 @@ pub fn warnings(search: &Search<'_>) -> Vec<String> {
 
 /// Says how much was tried.
 pub fn extent(search: &Search<'_>) -> String {
-    let faults = search.parts.iter().map(|it| it.tried.len() as u64).sum();
+    let faults = search.parts.iter().map(|it| it.tried.len()).sum::<usize>() - search.rounds;
     let runs = 1 + search.parts.iter().map(|it| it.runs).sum::<u64>();
     let moments = count(search.baseline.moments.len() as u64, "moment", "moments");
-    format!("{} at {moments}, in {}", count(faults, "fault", "faults"), count(runs, "run", "runs"))
+    let rounds = (search.rounds > 0).then(|| count(search.rounds as u64, "round", "rounds"));
+    let attempts = (faults > 0 || rounds.is_none())
+        .then(|| format!("{} at {moments}", count(faults as u64, "fault", "faults")));
+    format!(
+        "{}, in {}",
+        Vec::from_iter(rounds.into_iter().chain(attempts)).join(" and "),
+        count(runs, "run", "runs")
+    )
 }
 
 /// Returns a fault and its result, as the two halves of a sentence.

@@ -165,10 +165,6 @@ pub fn doubt_of(made: &Made, settings: &Settings, log: &Log) -> Option<Doubt> {
             "Take a new value for each request and compare it in the release, or check a fencing token. `fencepost check` tries many more orders of the two.",
         ),
         (Some(NearMiss::Unrivalled), _) => ("No other copy came for the lock meanwhile.", contend),
-        _ if made.aftermath.has_blocked_item => (
-            "No copy had that lock afterwards, so it may have stayed.",
-            "Give the lock a lease, and let the copies ask for that item again and again.",
-        ),
         _ if made.aftermath.has_finished => return None,
         (_, End::Limit) => {
             ("The run ended before the copies had got over that.", "Raise `--limit`.")

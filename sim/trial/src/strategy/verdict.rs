@@ -10,14 +10,17 @@ use fencepost_search::{Limits, Sum};
 use fencepost_world::judge::Level;
 
 use super::answer::Answer;
+use super::gate::play_rounds;
+use super::rounds::Wanted;
 use super::runner::{self, Judged, RunError, Runner};
 use super::search::Search;
 use super::shrink::{shrink, with_least_stock};
 use super::sizes;
 use super::summary::{self, GroupResult};
 use super::tried::{Part, Tried, worst};
-use crate::check::{Evidence, doubt};
+use crate::check::{Evidence, SOLD_OUT, check, doubt};
 use crate::lease::{Expiry, LONGEST_LEASE};
+use crate::log::Log;
 use crate::plan::{Attempt, Faults, Named, Plan, Series, Until};
 use crate::time::Time;
 
@@ -26,6 +29,9 @@ const SMALL: Duration = Duration::from_millis(300);
 
 /// So many failures of one run are tried alone. A program with a race can fail in an attempt that is not the cause.
 const MOST_SUSPECTS: usize = 4;
+
+/// A leader that sells once a second needs this stock for the longest lease.
+const MOST_STOCK: u64 = 1_000;
 
 /// The faults that a search tries within its limits.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -39,8 +45,12 @@ pub enum Scope {
 
 /// Returns the names of the cases that a program can meet.
 pub fn case_names() -> Vec<&'static str> {
-    let mut names: Vec<&str> =
-        table::ROWS.iter().filter(|row| !table::has_margin(row)).map(|row| row.name).collect();
+    let mut names: Vec<&str> = table::ROWS
+        .iter()
+        .chain(&table::ONLY_BY_NAME)
+        .filter(|row| !table::has_margin(row))
+        .map(|row| row.name)
+        .collect();
     names.dedup();
     names
 }
@@ -68,8 +78,30 @@ pub fn verdict(
     (scope, limits): (&Scope, Limits),
     then: &Plan,
 ) -> Result<Answer, RunError> {
-    let mut search = Search::new(runner, first, scope.narrow(limits), false);
-    search.run(&[])?;
+    let (limits, cases) =
+        (scope.narrow(limits), if let Scope::Cases(names) = scope { &names[..] } else { &[] });
+    let after = play_rounds(runner, first, &limits, cases, then.named())?;
+    let first = &after.first;
+    let mut search = Search::new(runner, first, after.left.clone().unwrap_or(limits), false);
+    match after.left.is_some()
+        && (*scope == Scope::All || !search.limits.rows(&search.baseline.facts).is_empty())
+    {
+        true => search.run(&[])?,
+        false => {
+            search.obstacle = first.findings.doubts.first().filter(|_| !after.is_complete).cloned()
+        }
+    }
+    if after.needs_races {
+        search.race_writes()?;
+    }
+    search.obstacle = search.obstacle.or(after.obstacle);
+    // A named fault lasts for as long as a rival needs.
+    if after.is_complete && *scope != Scope::All {
+        search.limits.sizes = Default::default();
+    }
+    search.add_rounds(after.parts, after.runs);
+    let is_left = |it: &Named| !after.is_complete || Wanted::of_named(&[*it]).rows.is_empty();
+    let then = &then.with(Faults::InHolds(then.named().iter().copied().filter(is_left).collect()));
     let (mut groups, mut doubts) = (summary::groups(&search), summary::doubts(&search));
     // The runs that a report could show, from the least fault to the largest.
     let mut shown = vec![Answer::of(first.clone(), runner.settings())];
@@ -126,6 +158,52 @@ pub fn verdict(
     let faults = search.parts.iter().map(|it| it.tried.len() as u64).sum();
     let evidence = Evidence { faults, ..first.findings.evidence.clone() };
     Ok(Answer { groups, extent, evidence, ..answer })
+}
+
+/// Returns the plan of a first run that [`verdict`] or [`after_named`] follows.
+pub fn first_plan(plan: &Plan) -> Plan {
+    Plan {
+        is_for_rounds: Wanted::of_named(plan.named()).rows.len() == plan.named().len()
+            && (plan.is_of_search() || !plan.named().is_empty()),
+        ..plan.clone()
+    }
+}
+
+/// Completes the answer for the faults of `--faults`. `run` has made them once, in holds. If it has passed and shows the
+/// data, rounds make them at each step. If the stock has run out, the run comes again with more.
+pub fn after_named(
+    runner: &dyn Runner,
+    mut run: Arc<Judged>,
+    limits: Limits,
+    may_restock: bool,
+) -> Result<Answer, RunError> {
+    let settings = runner.settings();
+    let is_open = |it: &Judged| !it.findings.has_failed && !runner.is_stopped();
+    while may_restock
+        && !settings.has_verify
+        && is_open(&run)
+        && run.log.plan.stock < MOST_STOCK
+        && run.findings.inconclusive.iter().any(|it| it.reason == SOLD_OUT)
+    {
+        run = Arc::new(runner::run(
+            runner,
+            &Plan { stock: 10 * run.log.plan.stock, ..run.log.plan.clone() },
+        )?);
+    }
+    let plan = &Plan { is_for_rounds: false, ..run.log.plan.clone() };
+    if !is_open(&run) || !run.log.shows_data() || Wanted::of_named(plan.named()).rows.is_empty() {
+        return Ok(Answer::of(run, settings));
+    }
+    let calm = first_plan(&plan.with(Faults::None));
+    let first = match run.log.lacks_holds() {
+        // No fault has begun in it.
+        true => {
+            let log = Log { plan: calm, unmade: Vec::new(), ..run.log.clone() };
+            Judged { findings: check(settings, &log), log }
+        }
+        false => runner::run(runner, &calm)?,
+    };
+    verdict(runner, &Arc::new(first), (&Scope::Cases(Vec::new()), limits), plan)
 }
 
 /// Returns the first of the worst failures, with the cause of a lesser one before it. Without any, it returns the last run.
@@ -212,6 +290,13 @@ pub fn smallest(search: &Search<'_>, mut all: Vec<&Tried>) -> Result<Option<Answ
     else {
         return Ok(None);
     };
+    // The rounds have found their smallest run already.
+    if run.log.plan.rounds().is_some() {
+        return Ok(Some(Answer {
+            doubts: Vec::new(),
+            ..Answer::of(run, search.runner.settings())
+        }));
+    }
     all.retain(|it| it.level() == worst.level() && it.has_failed);
     all.sort_by_key(|it| (it.size, !it.attempt.moment.is_before_write()));
     let guesses =

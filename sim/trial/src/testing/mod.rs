@@ -26,7 +26,7 @@ pub use self::traffic::{answered, redis, shop};
 use crate::lease::Expiry;
 use crate::log::Log;
 use crate::plan::{Attempt, Baseline, Faults, Moment, Named, Plan, Series};
-use crate::settings::{Servers, Settings};
+use crate::settings::{Servers, Settings, Shards};
 use crate::time::Time;
 
 pub const LEASE: Duration = Duration::from_secs(2);
@@ -65,7 +65,11 @@ pub fn settings() -> Settings {
     Settings {
         copies: names("buyer-1 buyer-2"),
         copies_of_each: 2,
-        servers: Servers { facts: facts(), ..Servers::default() },
+        servers: Servers {
+            facts: facts(),
+            shards: Shards { all: vec![names("redis replica")], needed: 1 },
+            ..Servers::default()
+        },
         limit: ms(60_000),
         limit_follows_lease: true,
         max_wait: Some(ms(30_000)),

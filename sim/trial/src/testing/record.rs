@@ -9,10 +9,6 @@
 //!
 //! `SET` asks for the lock, and `DEL` frees it. `GET /stock` and `POST /order` go to the shop. `BEGIN`, `LOCK`, `SELECT`,
 //! `INSERT`, `UPDATE` and `TLS` go to the real server `db`. All others go to `redis`, or to `b` as in `SET@b`.
-//! `UPDATE#a` writes the item `a`, `UPDATE#a=1` gives it a value, and `SELECT#a` reads it.
-//!
-//! The events of the run have `-` in place of a copy: `expired`, `master NAME`, `lease never`, `lease unknown`,
-//! `load runs`, `load ends`, `full`, and `wait`, which only lets the time pass.
 
 use std::time::Duration;
 
@@ -20,7 +16,7 @@ use fencepost_core::machine::NodeId;
 use fencepost_core::note::{Name, Note};
 use fencepost_faults::{Action, Fault, Groups};
 use fencepost_search::{Phase, State, fault};
-use fencepost_wire::{Mention, Purpose, Statement};
+use fencepost_wire::{Purpose, Statement};
 use fencepost_world::history::Event;
 use fencepost_world::judge::LockHome;
 use fencepost_world::judge::testing::{A, LOCK, REDIS, TestRun};
@@ -44,7 +40,6 @@ struct Latest {
     server: Option<String>,
     is_renewal: bool,
     stock: u64,
-    items: Vec<String>,
 }
 
 pub struct Record {
@@ -57,8 +52,7 @@ pub struct Record {
     pub activity: Vec<Activity>,
     pub stock: u64,
     steps: Vec<Step>,
-    /// The items of the current event.
-    items: Vec<Mention>,
+    traffic: crate::log::Traffic,
     observations: Observations,
     copies: Vec<CopyReport>,
     latest: Vec<Latest>,
@@ -111,7 +105,7 @@ impl Record {
             activity: Vec::new(),
             stock,
             steps: Vec::new(),
-            items: Vec::new(),
+            traffic: Default::default(),
             observations: Observations::default(),
             copies: settings.copies.iter().cloned().map(CopyReport::new).collect(),
             latest: vec![Latest::default(); count],
@@ -132,6 +126,9 @@ impl Record {
             processes: self.processes.clone(),
             load: self.load,
             memory: self.memory,
+            traffic: &self.traffic,
+            unsent: &[],
+            proxy: None,
         }
     }
 
@@ -158,7 +155,7 @@ impl Record {
             last: self.lock,
             name: Name::from(LOCK),
             keys: vec![LOCK.to_owned()],
-            leases: Default::default(),
+
             form: None,
             facts: settings.servers.facts.clone(),
             place: LockHome::Servers(vec![REDIS]),
@@ -176,6 +173,7 @@ impl Record {
             made,
             unmade,
             lock,
+            rounds: Default::default(),
             observations: self.observations,
             copies: self.copies,
             traffic: Default::default(),
@@ -206,12 +204,6 @@ impl Record {
 
     /// Returns `false` if the event is a whole request, which has three steps.
     pub fn of_copy(&mut self, copy: usize, event: &str) -> bool {
-        let (event, item) = event.split_once('#').map_or((event, None), |it| (it.0, Some(it.1)));
-        self.items = Vec::from_iter(item.into_iter().flat_map(|it| it.split('#')).map(|item| {
-            let (name, value) =
-                item.split_once('=').map_or((item, None), |it| (it.0, Some(it.1.into())));
-            Mention { name: name.to_owned(), is_write: !event.ends_with("SELECT"), value }
-        }));
         match event.split_once(' ').unwrap_or((event, "")) {
             ("acquired", token) => self.acquire(copy, token == "token"),
             ("released", "") => {
@@ -327,11 +319,6 @@ impl Record {
         let is_taken = self.lock.owner.is_some_and(|it| it != copy);
         let is_queued = state == State::Waiting && (phase == Phase::BeforeSending || is_taken);
         let since = |then| if is_holding { at.saturating_since(then) } else { Duration::ZERO };
-        let earlier_items = latest.items.clone();
-        if phase == Phase::Sent {
-            latest.items =
-                self.items.iter().filter(|it| it.is_write).map(|it| it.name.clone()).collect();
-        }
         self.steps.push(Step {
             copy,
             at,
@@ -345,8 +332,7 @@ impl Record {
             held_for: since(latest.granted),
             silent_for: since(latest.asked.max(latest.granted)),
             writes: self.writes,
-            items: self.items.clone(),
-            earlier_items,
+
             ..Step::default()
         });
     }

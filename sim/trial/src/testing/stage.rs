@@ -155,6 +155,7 @@ impl<'p> Stage<'p> {
                 let time = written(now.elapsed());
                 self.commands.push(format!("{time} end {}", words(&begun.fault)));
             }
+            other => self.commands.push(format!("{other:?}")),
         }
     }
 

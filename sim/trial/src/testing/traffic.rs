@@ -67,6 +67,8 @@ fn sql(text: &str) -> Log {
             done: Some(now),
             is_of_shop: false,
             is_idle_script: false,
+            server: "db".to_owned(),
+            is_answered: true,
         });
     }
     log
@@ -100,6 +102,8 @@ pub fn answered((text, answer): (&str, &str)) -> Exchange {
         done: Some(at(0)),
         is_of_shop: false,
         is_idle_script: false,
+        server: "db".to_owned(),
+        is_answered: true,
     }
 }
 

@@ -214,35 +214,17 @@ fn any_words_are_a_statement() {
 }
 
 #[test]
-fn the_statements_that_take_and_give_back_a_lock_name_the_same_item() {
-    for (take, give_back, item) in [
-        (
-            "UPDATE t SET busy = 1 WHERE id = $1",
-            "UPDATE t SET busy = 0 WHERE id = 7",
-            "t.busy WHERE id = 7",
-        ),
+fn two_statements_for_the_same_data_have_the_same_name_for_it() {
+    for (one, other, name) in [
+        ("UPDATE t SET busy = 1 WHERE id = $1", "SELECT a FROM t WHERE id = 7", "t WHERE id = 7"),
         ("INSERT INTO t (name) VALUES ('a')", "DELETE FROM t WHERE name = 'a'", "t WHERE name = a"),
         ("SELECT pg_advisory_lock($1)", "SELECT pg_advisory_unlock(7)", "lock 7"),
+        ("SELECT take($1)", "SELECT take(7)", "SELECT take(7)"),
     ] {
-        for sql in [take, give_back] {
-            assert_eq!(
-                Vec::from_iter(request(Postgres, sql).items().into_iter().map(|it| it.name)),
-                [item]
-            );
+        for sql in [one, other] {
+            assert!(request(Postgres, sql).data().iter().any(|it| it.name == name), "{sql}");
         }
     }
-    for (sql, value) in
-        [("SELECT a FROM t WHERE id = 7", None), ("UPDATE t SET a = $2 WHERE id = 7", Some("it's"))]
-    {
-        let (name, is_write) = ("t.a WHERE id = 7".to_owned(), value.is_some());
-        let expected = crate::Mention { name, is_write, value: value.map(str::to_owned) };
-        let row = crate::Mention { name: "t WHERE id = 7".to_owned(), is_write, value: None };
-        let all = Vec::from_iter((!is_write).then_some(row).into_iter().chain([expected]));
-        assert_eq!(request(Postgres, sql).items(), all);
-    }
-    assert_eq!(request(Postgres, "SELECT take($1)").items()[0].name, "SELECT take(7)");
-    let look = request(Postgres, "SELECT 1 FROM t WHERE name = 'a'").items().remove(0);
-    assert_eq!((&*look.name, look.is_write), ("t WHERE name = a", false));
 }
 
 #[test]

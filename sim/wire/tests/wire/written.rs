@@ -147,43 +147,33 @@ fn an_update_of_mysql_has_written_the_rows_that_had_its_value_already() {
 }
 
 #[test]
-fn a_command_that_may_lock_a_key_names_it_with_its_lease() {
+fn a_command_names_its_data_and_its_lease() {
     let after = |millis| Some(Ttl::After(std::time::Duration::from_millis(millis)));
-    for (command, items, ttl) in [
+    for (command, data, ttl) in [
         ("SET a 1 NX PX 9", "a", after(9)),
         ("set a 1 ex 9 nx", "a", after(9_000)),
         ("SET a 1 NX PXAT 9", "a", Some(Ttl::At)),
         ("SETNX a 1", "a", None),
-        ("EVALSHA f 2 a b 9", "a a.9 b b.9", None),
-        ("EVALSHA f 0 a", "a", None),
-        ("DEL a", "a a.value", None),
-        ("HSETNX a 7 1", "a a.7 a.1", None),
-        ("HDEL a 7", "a.7", None),
-        ("SET a 1 PX 9", "a.value", None),
-        ("HGET a state", "a a.state", None),
-        ("EXPIRE a 9", "a a.9", after(9_000)),
-        ("SADD a 7", "a a.7", None),
+        ("EVALSHA f 2 a b 9", "a, b, a 9", None),
+        ("HSETNX a 7 1", "a, a 7", None),
+        ("EXPIRE a 9", "a", after(9_000)),
         ("PUBLISH a 7", "", None),
     ] {
         let request = Request::of_redis(&Vec::from_iter(command.split(' ')));
-        let names = Vec::from_iter(request.items().into_iter().map(|it| it.name)).join(" ");
+        let names = Vec::from_iter(request.data().into_iter().map(|it| it.name)).join(", ");
         let found = request.accesses.first().and_then(|it| it.ttl);
-        assert_eq!((&*names, found), (items, ttl), "{command}");
+        assert_eq!((&*names, found), (data, ttl), "{command}");
     }
 }
 
 #[test]
-fn one_command_that_takes_a_lock_and_gives_it_back_shows_its_value() {
-    for (command, item) in [
-        ("SETBIT a 7 9", "a.7"),
-        ("HINCRBY a 7 9", "a.7"),
-        ("INCRBY a 9", "a.value"),
-        ("SETEX a 1 9", "a.value"),
-        ("EVALSHA f 1 a 9", "a"),
-    ] {
-        let items = Request::of_redis(&Vec::from_iter(command.split(' '))).items();
-        let found = items.iter().find(|it| it.name == item);
-        assert_eq!(found.and_then(|it| it.value.as_deref()), Some("9"), "{command}");
+fn commands_that_differ_only_in_an_id_have_one_shape() {
+    let shape = |command: &str| Request::of_redis(&Vec::from_iter(command.split(' '))).shape();
+    assert_eq!(shape("SET lock:1 a NX PX 9000"), shape("SET lock:pear b NX PX 9100"));
+    for other in
+        ["SET lock:1 a NX", "SET lock:1 a", "SET lock:1 a NX EX 86400", "SET seen:1 a NX PX 9000"]
+    {
+        assert_ne!(shape("SET lock:1 a NX PX 9000"), shape(other), "{other}");
     }
 }
 

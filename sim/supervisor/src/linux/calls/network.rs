@@ -320,9 +320,10 @@ impl Supervisor {
             local.and_then(|it| self.network.find(self.programs[call.program.0].host, it.port()));
         let port = place.and_then(|it| self.network.ports.get(&it));
         let has_ipv6 = port.is_some_and(|it| it.has_ipv6);
-        // A program may start a server of its own at a usual port.
+        // A program may start a server of its own at a usual port. A route for the name of its host still counts.
+        let listener = port.and_then(|it| it.listener).map(|it| &self.programs[it.0]);
         let is_taken =
-            port.and_then(|it| it.listener).is_some_and(|it| !self.programs[it.0].is_server);
+            listener.is_some_and(|it| !it.is_server && it.host != local.map(|it| it.port()));
         if let Some(seen) = local.filter(|_| !is_taken)
             && let Some(&(_, real)) =
                 self.programs[call.program.0].ports.iter().find(|(port, _)| *port == seen.port())

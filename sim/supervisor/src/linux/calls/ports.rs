@@ -135,13 +135,19 @@ impl Supervisor {
 
     /// Connects the caller to a private port. Returns the stream, and its port as the program sees it.
     pub fn dial(&mut self, port: u16) -> io::Result<(TcpStream, u16)> {
-        let real = self.network.real_port((None, port)).ok_or(io::ErrorKind::ConnectionRefused)?;
+        let place = self.network.find(None, port).unwrap_or((None, port));
+        let real = self.network.real_port(place).ok_or(io::ErrorKind::ConnectionRefused)?;
         // The kernel answers at once, unless the listener's queue is full.
         let patience = std::time::Duration::from_millis(200);
-        let stream = TcpStream::connect_timeout(&(Ipv4Addr::LOCALHOST, real).into(), patience)?;
+        let connect =
+            |ip: std::net::IpAddr| TcpStream::connect_timeout(&(ip, real).into(), patience);
+        let has_ipv6 = self.network.ports.get(&place).is_some_and(|it| it.has_ipv6);
+        let stream = connect(Ipv4Addr::LOCALHOST.into()).or_else(|error| {
+            if has_ipv6 { connect(std::net::Ipv6Addr::LOCALHOST.into()) } else { Err(error) }
+        })?;
         stream.set_nodelay(true)?;
         stream.set_nonblocking(true)?;
         self.network.unaccepted += 1;
-        Ok((stream, self.network.ports.entry((None, port)).or_default().add_client(true)))
+        Ok((stream, self.network.ports.entry(place).or_default().add_client(true)))
     }
 }

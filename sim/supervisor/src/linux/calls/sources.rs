@@ -76,10 +76,19 @@ impl Supervisor {
 
     /// `index` is that of the argument with the path.
     pub(super) fn note_path(&mut self, call: &Call, index: usize) {
-        let Some(sources) = self.sources_of(call).filter(|it| !it.has_changed_file) else { return };
+        if self.sources_of(call).is_none_or(|it| it.has_written_file) {
+            return;
+        }
         let opens = matches!(call.number, libc::SYS_open | libc::SYS_openat);
-        sources.has_changed_file =
-            call.file(index).is_some_and(|(folder, path)| is_new(&folder.join(path), opens));
+        let Some(path) =
+            call.file(index).map(|(folder, path)| folder.join(path)).filter(|it| is_new(it, opens))
+        else {
+            return;
+        };
+        let is_written = path.is_file() && self.has_written_beside(&path);
+        if let Some(sources) = self.sources_of(call) {
+            (sources.has_changed_file, sources.has_written_file) = (true, is_written);
+        }
     }
 }
 

@@ -1,8 +1,8 @@
 //! Notices whether programs keep anything in files. Two runs of such programs would disturb each other.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use super::Call;
 use crate::linux::Supervisor;
@@ -12,18 +12,34 @@ pub struct Writes {
     first: usize,
     /// How often the programs have opened each file for writing.
     opened: BTreeMap<PathBuf, u32>,
+    /// The folders of these files, each with its writer.
+    folders: BTreeSet<(PathBuf, usize)>,
 }
 
 impl Supervisor {
     /// Begins to note the files that the programs write which start from now on.
     pub fn watch_writes(&mut self) {
-        self.writes = Some(Writes { first: self.programs.len(), opened: BTreeMap::new() });
+        self.writes = Some(Writes {
+            first: self.programs.len(),
+            opened: BTreeMap::new(),
+            folders: BTreeSet::new(),
+        });
     }
 
     /// A temporary file does not count: it is opened once, and is gone by now.
     pub fn has_written_files(&self) -> bool {
         let mut all = self.writes.iter().flat_map(|it| &it.opened);
         all.any(|(path, count)| !path.is_dir() && (*count > 1 || path.exists()))
+    }
+
+    /// See [`Sources::has_written_file`](crate::Sources::has_written_file). A file may have had another name while it was written.
+    pub(super) fn has_written_beside(&self, file: &Path) -> bool {
+        let (folder, has_hosts) =
+            (folder_of(file), self.programs.iter().any(|it| it.host.is_some()));
+        let mut all = self.writes.iter().flat_map(|it| &it.folders);
+        all.any(|(own, writer)| {
+            Some(own) == folder.as_ref() && self.programs[*writer].host.is_some() == has_hosts
+        })
     }
 
     /// `index` is that of the argument with the path.
@@ -37,10 +53,16 @@ impl Supervisor {
                 != libc::O_RDONLY
             && let Some((folder, path)) = call.file(index)
         {
+            writes.folders.extend(folder_of(&folder.join(&path)).map(|it| (it, call.program.0)));
             *writes
                 .opened
                 .entry(fs::read_link(folder).unwrap_or_default().join(path))
                 .or_default() += 1;
         }
     }
+}
+
+/// `None` for Python's compiled modules. Only the first run writes them.
+fn folder_of(file: &Path) -> Option<PathBuf> {
+    fs::canonicalize(file.parent()?).ok().filter(|it| !it.ends_with("__pycache__"))
 }

@@ -4,8 +4,9 @@ use fencepost_wire::Purpose;
 use fencepost_world::SimTime;
 use fencepost_world::judge::{self, HoldEnd};
 
-use super::updates::done;
+use super::updates::{Update, done};
 use crate::log::{Exchange, Log};
+use crate::plan::{Role, Roles};
 use crate::settings::Settings;
 
 #[derive(Clone, Debug)]
@@ -21,44 +22,77 @@ pub struct Held {
 }
 
 pub fn locks(settings: &Settings, log: &Log) -> Vec<Held> {
-    let mut all = noted(settings, log);
-    let exchanges = &log.traffic.exchanges;
-    let has_noted = !all.is_empty();
-    for (place, taking) in exchanges.iter().enumerate().filter(|it| it.1.has_succeeded()) {
-        let Some((name, is_of_rows)) = taken(taking).filter(|it| it.1 || !has_noted) else {
+    let (mut all, roles) = (noted(settings, log), log.roles());
+    let (exchanges, has_noted) = (&log.traffic.exchanges, !all.is_empty());
+    for (place, taking) in exchanges.iter().enumerate().filter(|it| it.1.is_granted()) {
+        let is_of_rows = taking.locks_rows();
+        let Some(name) = asked(taking, Role::Take, &roles).filter(|_| is_of_rows || !has_noted)
+        else {
             continue;
         };
-        let frees = |it: &&Exchange| match taking.request.statement.is_sql() {
+        let ends = |it: &&Exchange| match ends_with_transaction(taking) {
+            true => {
+                it.connection == taking.connection
+                    && it.reply.as_ref().is_none_or(|it| !it.is_in_transaction)
+            }
+            // A copy that asks again has lost the lock, or renews it.
             false => {
-                it.copy == taking.copy
-                    && it.request.accesses.iter().any(|it| it.is_write && it.place == name)
+                (it.copy, &it.server) == (taking.copy, &taking.server)
+                    && [Role::Release, Role::Take]
+                        .iter()
+                        .any(|role| asked(it, *role, &roles).as_ref() == Some(&name))
             }
-            true if it.connection != taking.connection => false,
-            true if taking.request.statement.is_of_session_lock => {
-                it.request.statement.purpose == Purpose::Release
-            }
-            true => it.reply.as_ref().is_some_and(|it| !it.is_in_transaction),
         };
         // Outside of a transaction, the lock of a transaction ends with its own statement.
-        let first = if taking.request.statement.is_sql() { place } else { place + 1 };
-        let end = exchanges[first..].iter().find(frees);
-        let until = end.map_or(log.run.history.end(), done);
+        let end =
+            exchanges[place + usize::from(!ends_with_transaction(taking))..].iter().find(ends);
         all.push(Held {
             copy: taking.copy,
-            name,
             from: done(taking),
-            until,
-            is_released: end.is_some(),
+            until: end.map_or(log.run.history.end(), done),
+            is_released: end.is_some_and(|it| {
+                roles.of(&it.request) != Role::Take || ends_with_transaction(taking)
+            }),
+            name,
             is_of_rows,
         });
     }
     all
 }
 
+pub fn ends_with_transaction(taking: &Exchange) -> bool {
+    let request = &taking.request;
+    request.statement.is_sql() && !request.may_write() && !request.statement.is_of_session_lock
+}
+
+/// Returns the lock under which an update has run. Of several, it is one that `other` has too.
+pub fn lock_of<'h>(update: &Update<'_>, other: &Update<'_>, all: &'h [Held]) -> Option<&'h Held> {
+    let during = |update: Update<'_>| {
+        let (copy, read, commit) = (update.copy(), done(update.read), update.commit.sent);
+        all.iter().filter(move |it| it.copy == copy && it.from <= commit && it.until >= read)
+    };
+    during(*update)
+        .min_by_key(|own| (!during(*other).any(|it| it.name == own.name), own.is_of_rows))
+}
+
+/// Returns a later hold of the same lock, in which the write lies. Another thread of the copy may have that one.
+pub fn second_hold<'h>(update: &Update<'_>, first: &Held, all: &'h [Held]) -> Option<&'h Held> {
+    let (copy, write) = (update.copy(), update.write.sent);
+    all.iter().find(|it| {
+        (it.copy, &it.name) == (copy, &first.name)
+            && first.from < it.from
+            && first.until <= it.from
+            && first.is_released
+            && (it.from..=it.until).contains(&write)
+    })
+}
+
 /// Returns the holds of the lines, or of the grants of a server. Other inferred holds only stand for the work.
 fn noted(settings: &Settings, log: &Log) -> Vec<Held> {
     let (history, reading) = (&log.run.history, &log.plan.reading);
-    if reading.infers_jobs || reading.infers_holds && log.lock.last.home.is_none() {
+    if reading.infers_jobs
+        || reading.infers_holds && (log.lock.last.home.is_none() || !log.observations.shop.is_used)
+    {
         return Vec::new();
     }
     let held = |hold: judge::Hold| {
@@ -74,12 +108,9 @@ fn noted(settings: &Settings, log: &Log) -> Vec<Held> {
     judge::holds(history).into_iter().filter_map(held).collect()
 }
 
-/// Returns the name of the lock that a request has got, and whether it is one of rows.
-fn taken(exchange: &Exchange) -> Option<(String, bool)> {
-    let (request, reply) = (&exchange.request, exchange.reply.as_ref()?);
-    let answer = reply.rows.first().and_then(|it| it.first());
-    let is_refused = reply.count == 0
-        || answer.is_some_and(|it| ["0", "f", "false", "NULL"].contains(&it.as_str()));
+/// Returns the name of the lock, if a request has this role for one.
+pub fn asked(exchange: &Exchange, role: Role, roles: &Roles) -> Option<String> {
+    let request = Some(&exchange.request).filter(|it| roles.of(it) == role)?;
     // A shared lock keeps no copy from reading the same value.
     let text = request.text.to_lowercase();
     if ["_shared(", "for share", "for key share", "in share mode"]
@@ -88,40 +119,35 @@ fn taken(exchange: &Exchange) -> Option<(String, bool)> {
     {
         return None;
     }
-    if let Some(lock) = request.locks.first().filter(|_| request.statement.purpose == Purpose::Lock)
-    {
-        return lock
-            .name
-            .clone()
-            .filter(|_| !is_refused)
-            .map(|name| (format!("lock {name}"), false));
+    if let Some(lock) = request.locks.first() {
+        return lock.name.as_ref().map(|name| format!("lock {name}"));
     }
-    let access = request
-        .accesses
-        .iter()
-        .find(|it| it.locks_rows || it.is_insert && !request.statement.is_sql())?;
-    if !access.locks_rows {
-        return (!is_refused).then(|| (access.place.clone(), false));
-    }
-    let filter = access.filter.iter().map(|(column, value)| format!(" {column} = {value}"));
-    (reply.count > 0)
-        .then(|| (format!("the rows of {}{}", access.place, String::from_iter(filter)), true))
+    let access = request.accesses.iter().find(|it| it.locks_rows || it.is_write)?;
+    let mut filter = access.filter.iter().map(|(column, value)| format!(" {column} = {value}"));
+    Some(match access.locks_rows {
+        true => format!("the rows of {}{}", access.place, String::from_iter(filter)),
+        // A release also names its owner.
+        false => access.place.clone() + &filter.next().unwrap_or_default(),
+    })
 }
 
-/// Whether the program may have a lock that [`locks`] does not find.
-pub fn may_have_unseen_lock(log: &Log) -> bool {
-    let is_claim = |it: &Exchange| {
+/// Whether the jobs with these requests may have a lock that [`locks`] does not find.
+pub fn may_have_unseen_lock(jobs: &[&Exchange], log: &Log) -> bool {
+    let is_claim = |it: &&Exchange| {
         let request = &it.request;
-        let is_refused =
-            request.accesses.iter().any(|it| it.is_write) && it.done.is_some() && !it.has_written();
         matches!(request.statement.purpose, Purpose::Lock | Purpose::Release | Purpose::Renewal)
-            || request.statement.purpose == Purpose::Write && request.accesses.is_empty()
+            || request.statement.is_sql() && request.is_opaque()
             || !request.statement.is_sql() && request.accesses.iter().any(|it| it.is_insert)
-            || is_refused && !it.is_of_shop
-            || request.accesses.iter().any(|it| it.locks_rows)
+            || it.locks_rows()
+    };
+    let is_refused = |it: &Exchange| {
+        (it.request.statement.is_sql() || it.is_idle_script)
+            && it.request.may_write()
+            && it.has_succeeded()
+            && !it.has_written()
     };
     log.observations.lines.has_any
-        || log.steps.iter().any(|it| it.kind.request.form.is_some())
         || !log.traffic.unreadable.is_empty()
-        || log.traffic.exchanges.iter().any(is_claim)
+        || jobs.iter().any(is_claim)
+        || log.traffic.exchanges.iter().any(is_refused)
 }

@@ -1,10 +1,6 @@
-//! Names a mistake by where the reads and the writes lie in the holds and the transactions.
+//! The names of the mistakes, and the fix for each form of one.
 
 use serde::Serialize;
-
-use super::locks::{Held, may_have_unseen_lock};
-use super::updates::{Pair, Update, done};
-use crate::log::Log;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
@@ -16,91 +12,109 @@ pub enum Mistake {
     LockLost,
     OldSnapshot,
     NoTransaction,
+    LockOutsideTransaction,
+    TwoStepLock,
+    FailedAcquire,
+    ForeignRelease,
+    UncheckedToken,
+    UncheckedWrite,
+    RepeatedWrite,
+    NoExpiry,
+    SkippedRelease,
+    EndlessRenewal,
+    NoTimeout,
 }
 
-impl Mistake {
-    pub const fn fix(self) -> &'static str {
-        match self {
-            Self::NoLock => "take one lock that all copies share, from the read until the commit",
-            Self::DifferentLocks => {
-                "name the lock after the data, so that all copies take the same one"
-            }
-            Self::ReadBeforeLock => "take the lock, then read",
-            Self::ReleaseBeforeCommit => "commit, then release",
-            Self::LockLost => "let the store check a fencing token in the read and in the write",
-            Self::OldSnapshot => "take the lock before the first read of the transaction",
-            Self::NoTransaction => "put all writes of an order into one transaction",
-        }
-    }
+/// A mistake, and the fix that fits the program.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Cause {
+    pub mistake: Mistake,
+    pub fix: &'static str,
 }
 
-/// Returns the lock under which an update has run. Of several, it is one that `other` has too.
-pub fn lock_of<'h>(update: &Update<'_>, other: &Update<'_>, all: &'h [Held]) -> Option<&'h Held> {
-    let during = |update: Update<'_>| {
-        let (copy, read, commit) = (update.copy(), done(update.read), update.commit.sent);
-        all.iter().filter(move |it| it.copy == copy && it.from <= commit && it.until >= read)
-    };
-    during(*update)
-        .min_by_key(|own| (!during(*other).any(|it| it.name == own.name), own.is_of_rows))
+const fn cause(mistake: Mistake, fix: &'static str) -> Cause {
+    Cause { mistake, fix }
 }
 
-/// Returns a later hold of the same lock, in which the write lies. Another thread of the copy may have that one.
-pub fn second_hold<'h>(update: &Update<'_>, first: &Held, all: &'h [Held]) -> Option<&'h Held> {
-    let (copy, write) = (update.copy(), update.write.sent);
-    all.iter().find(|it| {
-        (it.copy, &it.name) == (copy, &first.name)
-            && first.from < it.from
-            && (it.from..=it.until).contains(&write)
-    })
-}
-
-/// Returns the mistake, and the update that has it. `None` if the log fits no mistake for certain.
-pub fn mistake<'l>(
-    Pair { first, second }: Pair<'l>,
-    all: &[Held],
-    log: &Log,
-) -> Option<(Mistake, Update<'l>)> {
-    let sides = match (lock_of(&first, &second, all), lock_of(&second, &first, all)) {
-        (None, None) => return (!may_have_unseen_lock(log)).then_some((Mistake::NoLock, second)),
-        (Some(one), Some(other)) if one.name == other.name => [(first, one), (second, other)],
-        (Some(one), Some(other)) => {
-            return (!one.is_of_rows && !other.is_of_rows)
-                .then_some((Mistake::DifferentLocks, second));
-        }
-        // Only a copy's own lines show that it has not even taken itself for the holder.
-        (one, _) => {
-            return log
-                .observations
-                .lines
-                .has_any
-                .then_some((Mistake::NoLock, if one.is_none() { first } else { second }));
-        }
-    };
-    if sides.iter().any(|(update, lock)| second_hold(update, lock, all).is_some()) {
-        return None;
-    }
-    let [earlier, later] =
-        if sides[0].1.from <= sides[1].1.from { sides } else { [sides[1], sides[0]] };
-    let is_early_release = earlier.1.is_released
-        && earlier.1.until <= earlier.0.commit.sent
-        && earlier.1.until <= later.1.from;
-    // A copy may print its line late.
-    if done(later.0.read) < later.1.from && log.lock.granted_reader.is_none() {
-        Some((Mistake::ReadBeforeLock, later.0))
-    } else if done(later.0.read) > earlier.0.committed() {
-        later
-            .0
-            .snapshot
-            .filter(|it| done(it) < later.1.from)
-            .map(|_| (Mistake::OldSnapshot, later.0))
-    } else if is_early_release {
-        Some((Mistake::ReleaseBeforeCommit, earlier.0))
-    } else {
-        // A copy may also take itself for the holder without any grant.
-        let is_expired =
-            log.lock.last.lease().is_some_and(|it| later.1.from >= earlier.1.from + it / 2);
-        let has_fault = log.made.iter().any(|it| it.began <= later.1.from);
-        (log.lock.last.ungranted == 0 && (is_expired || has_fault))
-            .then_some((Mistake::LockLost, earlier.0))
-    }
-}
+pub const NO_LOCK: Cause =
+    cause(Mistake::NoLock, "take one lock that all copies share, from the read until the commit");
+pub const DIFFERENT_LOCKS: Cause = cause(
+    Mistake::DifferentLocks,
+    "name the lock after the data, so that all copies take the same one",
+);
+pub const ROW_WITHOUT_LOCK: Cause = cause(
+    Mistake::DifferentLocks,
+    "name the lock after the data, and lock each row or key that the job changes, in a fixed order",
+);
+pub const READ_BEFORE_LOCK: Cause = cause(Mistake::ReadBeforeLock, "take the lock, then read");
+pub const EARLY_RELEASE: Cause = cause(Mistake::ReleaseBeforeCommit, "commit, then release");
+pub const RELEASE_AT_SIGTERM: Cause =
+    cause(Mistake::ReleaseBeforeCommit, "after SIGTERM, let the job finish, and release then");
+pub const LOCK_LOST: Cause =
+    cause(Mistake::LockLost, "let the store check a fencing token in the read and in the write");
+pub const SHORT_LEASE: Cause = cause(
+    Mistake::LockLost,
+    "make the lease longer than the work and its delays, or renew it while the job runs",
+);
+pub const OLD_SNAPSHOT: Cause =
+    cause(Mistake::OldSnapshot, "take the lock before BEGIN, or use READ COMMITTED");
+pub const AUTOCOMMIT: Cause = cause(
+    Mistake::LockOutsideTransaction,
+    "put the lock, the read and the write into one transaction",
+);
+pub const LOOK_THEN_TAKE: Cause = cause(
+    Mistake::TwoStepLock,
+    "take the lock with one conditional write, such as `SET NX` or `UPDATE … WHERE`",
+);
+pub const LATE_EXPIRY: Cause = cause(
+    Mistake::TwoStepLock,
+    "set the expiry in the command that takes the lock, as `SET NX PX` does",
+);
+pub const FAILED_ACQUIRE: Cause = cause(
+    Mistake::FailedAcquire,
+    "work only if acquire has succeeded. A refusal or an error ends the job",
+);
+pub const FOREIGN_RELEASE: Cause = cause(
+    Mistake::ForeignRelease,
+    "release only a lock that this job has got, and compare its owner in the same request",
+);
+pub const UNCHECKED_TOKEN: Cause = cause(
+    Mistake::UncheckedToken,
+    "compare the fencing token in the write itself, so that the store refuses an old one",
+);
+pub const UNCHECKED_WRITE: Cause =
+    cause(Mistake::UncheckedWrite, "look at the number of changed rows, and roll back if it is 0");
+pub const REPEATED_WRITE: Cause = cause(
+    Mistake::RepeatedWrite,
+    "do not send a write again whose result is unknown, or give each order a unique key",
+);
+pub const NO_TRANSACTION: Cause =
+    cause(Mistake::NoTransaction, "put all writes of an order into one transaction");
+pub const TWO_SERVERS: Cause = cause(
+    Mistake::NoTransaction,
+    "keep a job until all its writes are done, and make each write safe to repeat",
+);
+pub const NO_EXPIRY: Cause =
+    cause(Mistake::NoExpiry, "give the lock an expiry of at most 10 minutes");
+pub const SILENT_SESSION: Cause = cause(
+    Mistake::NoExpiry,
+    "let the server end a silent session, with a time-out or with keepalives",
+);
+pub const SKIPPED_RELEASE: Cause =
+    cause(Mistake::SkippedRelease, "release the lock on every path, as in `finally`");
+pub const EXIT_WITH_LOCK: Cause = cause(
+    Mistake::SkippedRelease,
+    "after SIGTERM, end the job and release the lock before the exit",
+);
+pub const ENDLESS_RENEWAL: Cause = cause(
+    Mistake::EndlessRenewal,
+    "stop the renewals before the release, so that they also end if it fails",
+);
+pub const RENEWED_BY_RIVALS: Cause = cause(
+    Mistake::EndlessRenewal,
+    "set the expiry only if the lock is granted, as `SET NX PX` does",
+);
+pub const NO_TIMEOUT: Cause =
+    cause(Mistake::NoTimeout, "give each call under the lock a time-out in the client");
+pub const OPEN_TRANSACTION: Cause =
+    cause(Mistake::SkippedRelease, "commit or roll back on every path, as in `finally`");

@@ -1,20 +1,26 @@
-//! Finds the two requests that have lost data, and names their mistake.
+//! Finds the two jobs of a failure, and names their mistake.
 //!
-//! A pair in the log is only a suspect, since correct code has such pairs too. The shop or a replay has to confirm it.
+//! A pair in the log is only a suspect, since correct code has such pairs too. The shop, a round or a replay has to confirm it.
 //!
 //! ```text
-//! updates   a read and the write that rests on it; pairs of them
-//! locks     the locks under which they ran
-//! mistake   what follows from that               story   both sides, row by row
+//! updates   a read and the write that rests on it; pairs of them      locks   the locks under which they ran
+//! mistake   the names, and the fixes                                  lost    the mistake of a pair
+//! story     a pair, row by row                                        rows    the parts of all stories
+//! uneven    a job that has written too little or too much             stuck   a lock that stays
 //! ```
 
 mod locks;
+mod lost;
 mod mistake;
+mod rows;
 mod story;
+mod stuck;
+mod uneven;
 mod updates;
 
 pub use self::mistake::Mistake;
-pub use self::story::{Collision, Row};
+pub use self::rows::{Collision, Row};
+pub use self::uneven::is_uneven;
 pub use self::updates::{Pair, commits, pairs};
 
 #[cfg(test)]

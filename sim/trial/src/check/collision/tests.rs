@@ -26,7 +26,7 @@ fn a_mistake_follows_from_where_the_reads_and_writes_lie() {
         (
             "1 LOCK 7 / 1 READ 200 / wait / 2 LOCK 7 / 2 READ 200 / 2 WRITE 199 / 1 WRITE 199",
             Mistake::LockLost,
-            "Copy 1 had lost its lock to copy 2",
+            "The lease of copy 1 ended",
         ),
         (
             "1 LOCK 7 / 1 READ 200 / 2 BEGIN / 2 SELECT name FROM buyer -> Ann / 1 WRITE 199 / 1 UNLOCK 7
@@ -36,9 +36,31 @@ fn a_mistake_follows_from_where_the_reads_and_writes_lie() {
         ),
     ] {
         let found = collision(&shop(text));
-        assert_eq!((found.mistake, found.fix), (Some(mistake), Some(mistake.fix())), "{text}");
+        assert_eq!(found.mistake, Some(mistake), "{text}");
         assert!(found.summary.starts_with(begins), "{}", found.summary);
     }
+}
+
+#[test]
+fn the_fix_fits_the_form_of_the_lock() {
+    let (row, joined) = (
+        "SELECT id FROM item WHERE id = 1 FOR UPDATE -> 1",
+        "SELECT stock FROM line JOIN item ON item.id = line.item WHERE line.id =",
+    );
+    let lock = "SELECT pg_advisory_xact_lock(7) -> t";
+    for (text, fix) in [
+        (format!("1 {row} / 2 {row} / {RACE}"), "into one transaction"),
+        (format!("1 LOCK 7 / 2 SELECT pg_try_advisory_lock(7) -> f / {RACE}"), "only if acquire"),
+        (format!("1 {joined} 1 -> 9 / 2 {joined} 2 -> 9 / 1 WRITE 8 / 2 WRITE 8"), "take one lock"),
+    ] {
+        assert!(collision(&shop(&text)).fix.is_some_and(|it| it.contains(fix)), "{text}");
+    }
+    // The second copy has asked before the first one's commit, and has waited.
+    let mut log = shop(&format!(
+        "1 BEGIN / 1 {lock} / 1 READ 9 / 1 WRITE 8 / 2 BEGIN / 1 COMMIT / 2 {lock} / 2 READ 9 / 2 WRITE 8 / 2 COMMIT"
+    ));
+    log.traffic.exchanges[6].sent = at(55);
+    assert_eq!(collision(&log).fix, Some("take the lock before BEGIN, or use READ COMMITTED"));
 }
 
 #[test]
@@ -106,7 +128,8 @@ fn a_write_takes_effect_with_its_commit() {
 
 #[test]
 fn a_story_has_both_requests_in_the_order_of_time() {
-    let call = |copy, name: &str| Call { copy, at: at(0), name: name.to_owned(), answer: None };
+    let call =
+        |copy, name: &str| Call { copy, at: at(0), name: name.to_owned(), ..Call::default() };
     let calls = vec![call(0, "POST /buy"), call(1, "POST /buy"), call(1, "GET /health")];
     let found = collision(&with(shop(EARLY_RELEASE), |it| it.traffic.calls = calls));
     assert_eq!(found.sides, ["copy 1: POST /buy", "copy 2"]);

@@ -6,6 +6,7 @@ use fencepost_wire::Access;
 use fencepost_world::SimTime;
 
 use crate::log::{Exchange, Log};
+use crate::plan::Role;
 
 /// A write rests on one of so many earlier requests of its copy.
 const MOST_EARLIER: usize = 200;
@@ -30,6 +31,27 @@ impl Update<'_> {
 
     pub fn committed(&self) -> SimTime {
         done(self.commit)
+    }
+
+    fn has_same_read(&self, other: &Self) -> bool {
+        let seen = |it: &Self| {
+            Some((&it.read.request.text, &it.read.request.secrets, &it.read.reply.as_ref()?.rows))
+        };
+        seen(self).is_some() && seen(self) == seen(other)
+    }
+
+    /// Whether it has missed an update of the same row, although the two reads differ: by a `JOIN`, a token or their columns.
+    fn undoes(&self, earlier: &Self) -> bool {
+        let (own, other) = (self.access, earlier.access);
+        let has_same_column =
+            own.columns.iter().any(|it| other.columns.iter().any(|other| other.0 == it.0));
+        let is_same_row =
+            !own.is_insert && !other.is_insert && own.filter == other.filter && has_same_column;
+        let rests_on_read = self.overwrites() || self.read.request.accesses.len() > 1;
+        is_same_row
+            && rests_on_read
+            && self.read.reply.is_some()
+            && done(self.read) < earlier.committed()
     }
 
     /// Whether it sets a value that the program has computed. The server computes `n = n - 1` from the newest row.
@@ -60,6 +82,11 @@ impl Pair<'_> {
         self.second.committed()
     }
 
+    /// Whether the second write rests on its read alone.
+    pub fn is_decided_by_client(&self) -> bool {
+        self.second.overwrites() || self.second.access.is_insert
+    }
+
     /// Of several pairs of the same two requests, the lowest one is the likeliest cause.
     pub fn rank(&self) -> u8 {
         match (self.second.overwrites(), self.second.access.is_insert) {
@@ -80,36 +107,38 @@ pub fn commits(log: &Log) -> Vec<(&Exchange, &Exchange)> {
 
 fn committed(log: &Log) -> Vec<(usize, &Exchange)> {
     let (mut all, keys) = (log.traffic.committed(), log.lock_keys());
+    let roles = log.roles();
     all.retain(|(place, _)| {
         let Exchange { request, reply, .. } = &log.traffic.exchanges[*place];
         // fencepost reads no body of HTTP, so all its reads would seem to have the same value.
         reply.as_ref().is_none_or(|it| it.status.is_none())
-            && request.accesses.iter().any(|it| it.is_write && !keys.contains(&*it.place))
+            && matches!(roles.of(request), Role::Write | Role::SideWrite)
+            && request
+                .accesses
+                .iter()
+                .any(|it| it.is_write && (request.statement.is_sql() || !keys.contains(&*it.place)))
     });
     all
 }
 
 /// Returns all pairs in the order of their ends.
 pub fn pairs(log: &Log) -> Vec<Pair<'_>> {
-    let (mut all, mut by_value) = (Vec::new(), BTreeMap::<_, Vec<Update<'_>>>::new());
+    let (mut all, mut by_place) = (Vec::new(), BTreeMap::<_, Vec<Update<'_>>>::new());
     let keys = log.lock_keys();
     for (write, commit) in committed(log) {
         for second in updates(log, &keys, write, commit) {
-            let Some(reply) = &second.read.reply else { continue };
-            let earlier = by_value
-                .entry((
-                    &second.access.place,
-                    &second.read.request.text,
-                    &second.read.request.secrets,
-                    &reply.rows,
-                ))
-                .or_default();
-            let seen_at = done(second.snapshot.unwrap_or(second.read));
-            let missed =
-                earlier.iter().rev().take_while(|it| it.committed() >= seen_at).find(|it| {
-                    it.copy() != second.copy()
-                        && (it.access.is_insert || may_be_same_rows(it.access, second.access))
-                });
+            let earlier = by_place.entry(&second.access.place).or_default();
+            let since_snapshot = earlier.iter().rev().take_while(|it| {
+                it.committed() >= second.snapshot.map_or(done(second.read), |it| it.sent)
+            });
+            let rivals = since_snapshot.filter(|it| {
+                it.copy() != second.copy()
+                    && (it.access.is_insert || may_be_same_rows(it.access, second.access))
+            });
+            let missed = rivals
+                .clone()
+                .find(|it| it.has_same_read(&second))
+                .or_else(|| rivals.filter(|it| second.undoes(it)).last());
             all.extend(missed.map(|first| Pair { first: *first, second }));
             earlier.push(second);
         }
@@ -129,13 +158,20 @@ fn updates<'l>(
         let earlier = log.traffic.exchanges[..until].iter().enumerate().rev();
         earlier.filter(|it| it.1.copy == write.copy).take(MOST_EARLIER)
     };
-    // The same statement has ended the last job of this connection.
+    // The same statement for the same row has ended the last job of this connection.
     let job = own(place).take_while(|(_, it)| {
-        it.connection != write.connection || it.request.statement != write.request.statement
+        let is_other_row = !write.request.accesses.iter().any(|it| it.is_insert)
+            && it.request.accesses.first().zip(write.request.accesses.first()).is_some_and(
+                |(one, other)| one.place != other.place || !may_be_same_rows(one, other),
+            );
+        it.connection != write.connection
+            || it.request.statement != write.request.statement
+            || is_other_row
     });
     for (at, read) in job.filter(|it| it.1.has_succeeded()) {
-        let mut written =
-            write.request.accesses.iter().filter(|it| it.is_write && !keys.contains(&*it.place));
+        let mut written = write.request.accesses.iter().filter(|it| {
+            it.is_write && (write.request.statement.is_sql() || !keys.contains(&*it.place))
+        });
         let access = written
             .find(|written| read.request.accesses.iter().any(|it| is_changed_by(it, written)));
         let is_new = all.iter().all(|it| it.read.request.statement != read.request.statement);
@@ -157,9 +193,10 @@ fn updates<'l>(
     all
 }
 
-/// A read that locks its rows sees the newest ones.
+/// A read that locks its rows sees the newest ones. PostgreSQL takes its snapshot before it waits for an advisory lock.
 fn takes_snapshot(exchange: &Exchange) -> bool {
     exchange.request.accesses.iter().any(|it| !it.is_write && !it.locks_rows)
+        || exchange.request.locks.iter().any(|it| it.function.starts_with("pg_"))
 }
 
 fn is_changed_by(read: &Access, write: &Access) -> bool {

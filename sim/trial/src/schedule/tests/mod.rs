@@ -1,7 +1,7 @@
 //! Each test plays a few events to the scheduler, and reads its commands.
 
 mod endings;
-mod items;
+
 mod named;
 mod near_misses;
 mod series;

@@ -8,8 +8,7 @@ use fencepost_search::table::ROWS;
 use fencepost_world::judge::Level::{self, Holds, LosesData, NotJudged, Overlaps};
 use fencepost_world::judge::ViolationKind::{StaleWrite, TwoHolders};
 
-use crate::lease::Expiry;
-use crate::log::{End, ItemLease};
+use crate::log::End;
 use crate::plan::{Attempt, Baseline, Faults, Moment, Named, Plan, Until, Writes};
 use crate::strategy::{Answer, Judged, Margins, Scope, margins, replay, run, seeds, verdict};
 use crate::testing::{
@@ -354,26 +353,6 @@ fn the_progress_rises_to_one_total_for_the_whole_search() {
     let runner = UNFENCED.runner();
     margins_of(&runner, "pause late-write holder-killed");
     assert!(counts(&runner).iter().any(|it| (1..it.1).contains(&it.0)));
-}
-
-#[test]
-fn a_crash_does_not_pass_if_a_lock_without_a_lease_is_taken_too_seldom() {
-    for (lease, case, is_doubted) in [
-        (Expiry::Never, "holder-killed", true),
-        (Expiry::After(ms(9)), "holder-killed", false),
-        (Expiry::Never, "connection-reset", false),
-    ] {
-        let runner = Scripted::new(move |_, plan| {
-            let mut log = run(&UNFENCED.runner(), plan).unwrap().log;
-            log.observations.shop.is_used = false;
-            log.steps.splice(..0, crate::testing::log("0 1 sent SET#b / 0 1 sent DEL#b").steps);
-            log.lock.leases.insert("b".to_owned(), ItemLease { at_take: lease, later: None });
-            log
-        });
-        let doubts = of_cases(&runner, &[case]).doubts;
-        let found = doubts.iter().any(|it| it.cause.contains("`b` without a lease"));
-        assert_eq!(found, is_doubted, "{lease:?}, {case}: {doubts:?}");
-    }
 }
 
 #[test]

@@ -23,7 +23,7 @@ fn found(log: Log, wrong_from: u64) -> Option<Collision> {
         let end = plan.ends_at.unwrap();
         with(verified(end < at(wrong_from)), |it| it.traffic.exchanges.retain(|it| it.sent <= end))
     });
-    collision(&runner, &Judged { findings: check(&settings(), &log), log })
+    collision(&runner, &Judged { findings: check(&settings(), &log), log }, true)
 }
 
 #[test]

@@ -3,7 +3,7 @@
 mod answers;
 mod attempts;
 mod confirm;
-mod items;
+
 mod moments;
 mod reading;
 mod runs;

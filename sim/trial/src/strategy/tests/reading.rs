@@ -66,7 +66,7 @@ fn the_leases_of_a_real_redis_show_the_holds_unless_many_keys_have_one() {
 #[test]
 fn only_a_run_without_faults_teaches_hidden_writes() {
     let (view, mut log) = (Statement::new("SELECT", Purpose::Read), log("0 1 acquired"));
-    log.observations.jobs.hidden_writes.insert(view.clone());
+    log.observations.statements.hidden_writes.insert(view.clone());
     assert_eq!(learn_reading(&settings(), &log).unwrap().hidden_writes, [view].into());
     log.plan = named(&[Named::Pause]);
     assert_eq!(learn_reading(&settings(), &log), None);

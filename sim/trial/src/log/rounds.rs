@@ -1,0 +1,196 @@
+//! What has happened in each round. It has times and jobs, and no verdict.
+
+use std::time::Duration;
+
+use fencepost_world::SimTime;
+
+use super::jobs::{Job, Jobs};
+use crate::plan::{Fleet, Item, JobKind, Round, Workload};
+
+#[derive(Clone, Debug, Default)]
+pub struct RoundsRecord {
+    pub jobs: Jobs,
+    pub played: Vec<Played>,
+    /// The places of the rounds that could not begin, each with the reason.
+    pub missed: Vec<(usize, Missed)>,
+    /// The longest time for which the run has held a worker back.
+    pub longest_hold: Duration,
+    /// The calls that a probe has added to those of the load.
+    pub repeated_calls: Vec<usize>,
+    /// Whether a probe has waited in vain, and has ended the run. Work may then be half done, so `--verify` may fail.
+    pub is_broken_off: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Missed {
+    /// The jobs have done their work without that step.
+    NoStep,
+    /// No job of that kind has come.
+    NoJob,
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct Played {
+    /// Its place in the plan.
+    pub entry: usize,
+    /// The copy that the fault has hit, the place of its job, and the name of the request.
+    pub copy: usize,
+    pub job: Option<usize>,
+    pub request: String,
+    pub item: Item,
+    /// No earlier job has a part in the round.
+    pub first_job: usize,
+    pub began: SimTime,
+    /// How long the first fault has lasted.
+    pub size: Duration,
+    /// When the probe began, and when it ended.
+    pub healed: Option<SimTime>,
+    pub ended: SimTime,
+    /// The copies that the probe has asked. If `needs_each` is not set, one of them is enough.
+    pub probed: Vec<usize>,
+    pub needs_each: bool,
+    /// From then on, the copies may have done all the work on the item that they do without faults.
+    pub ran_out: Option<SimTime>,
+}
+
+impl RoundsRecord {
+    /// Whether `--verify` may have seen an order that the load has not placed.
+    pub fn has_extra_work(&self) -> bool {
+        self.jobs.all.iter().any(|job| {
+            !job.writes.is_empty() && job.call.is_some_and(|it| self.repeated_calls.contains(&it))
+        })
+    }
+}
+
+impl Played {
+    /// A job that was refused early has named no item.
+    pub fn may_be_on_item(&self, job: &Job) -> bool {
+        job.item.is_none() || self.item.is_none() || job.item == self.item
+    }
+
+    /// Whether the job at this place shows that its copy can work on the item again.
+    pub fn is_served_by(&self, (place, job): (usize, &Job), kind: &JobKind) -> bool {
+        let Some(healed) = self.healed.filter(|_| Some(place) != self.job) else { return false };
+        // A worker does not come back to an item that is used once.
+        let moves_on = job.call.is_none() && kind.count_of(&self.item) < 2;
+        let is_on_item = self.may_be_on_item(job) || moves_on;
+        let has_worked =
+            kind.writes.is_subset(&job.writes) && job.work.is_some_and(|it| it.1 >= healed);
+        let may_be_sold_out = self.ran_out.is_some_and(|it| it <= job.last) && job.last >= healed;
+        is_on_item && (has_worked || may_be_sold_out && has_found_nothing(job, kind))
+    }
+
+    /// Returns the copies that have not passed the probe.
+    pub fn unserved(&self, jobs: &Jobs, kind: &JobKind) -> Vec<usize> {
+        let is_served = |copy: &usize| {
+            jobs.latest(*copy)
+                .take_while(|it| it.0 >= self.first_job)
+                .any(|it| self.is_served_by(it, kind))
+        };
+        let left = Vec::from_iter(self.probed.iter().copied().filter(|it| !is_served(it)));
+        if self.needs_each || left.len() == self.probed.len() { left } else { Vec::new() }
+    }
+
+    /// Whether the probe may have failed because the work has run out. Jobs on several items can use it up earlier than
+    /// in the run without faults.
+    pub fn may_lack_work(&self, jobs: &Jobs, kind: &JobKind, fleet: &Fleet) -> bool {
+        let seems_sold_out = |copy: &usize| {
+            let mut own = jobs.latest(*copy).take_while(|it| it.0 >= self.first_job).map(|it| it.1);
+            own.find(|it| it.is_over && self.may_be_on_item(it))
+                .is_some_and(|it| it.work.is_none() && has_found_nothing(it, kind))
+        };
+        match kind.idle.is_empty() {
+            true => self.ran_out.is_some() && !fleet.is_service,
+            false => {
+                self.probed.iter().any(seems_sold_out)
+                    && (self.ran_out.is_none() || !fleet.is_service)
+            }
+        }
+    }
+
+    /// Returns the last job on the item, if each one since the fault was refused.
+    pub fn still_refused<'j>(&self, jobs: &'j Jobs, kind: &JobKind) -> Option<&'j Job> {
+        let later = jobs.all[self.first_job..]
+            .iter()
+            .filter(|it| it.item.is_some() && it.item == self.item && Some(it.began) > self.healed);
+        later
+            .clone()
+            .all(|it| it.is_refused && !has_found_nothing(it, kind))
+            .then(|| later.last())?
+    }
+
+    /// Whether a rival has come for the same data in time, while work was left. Only then does the round count.
+    pub fn has_met(&self, round: &Round, jobs: &Jobs, workload: &Workload) -> bool {
+        let kind = &workload.kinds[round.kind];
+        let has_other_item = kind.rivals.get(round.rival).is_some_and(|it| it.has_other_item);
+        let until = self.healed.filter(|_| round.is_delay()).unwrap_or(self.ended);
+        let worked =
+            jobs.done(round.kind).filter(|it| it.work.is_some_and(|it| it.1 >= self.began));
+        let mut worked =
+            worked.filter(|it| it.began <= self.ended && self.may_be_on_item(it)).peekable();
+        // A job that is broken off may be the only one with work to do.
+        let is_broken_off =
+            !round.is_delay() && self.job.is_none_or(|it| jobs.all[it].work.is_none());
+        let has_worked =
+            worked.peek().is_some() || self.job.is_some_and(|it| jobs.all[it].work.is_some());
+        let had_work = (has_worked || is_broken_off)
+            && (!round.is_last_piece || worked.skip(1).all(|it| Some(it.began) <= self.healed));
+        // Before a worker has its item, it shares only the place from which it gets one.
+        let before_item =
+            kind.steps.iter().take_while(|it| !it.names_item).any(|it| it.id == round.step);
+        let is_at_queue = before_item
+            && !workload.fleets[kind.fleet].is_service
+            && self.rivals(jobs, !has_other_item, until).next().is_some();
+        // All jobs may share a counter of requests. A rival has to get as far as its item, or ask for a lock.
+        let is_in_time = |rival: &Job| {
+            let named = rival.item.as_ref().map(|it| rival.names[it]);
+            let asked = rival.first_take.is_some_and(|it| it <= until);
+            before_item || asked || named.is_none_or(|it| it <= until) || !round.is_delay()
+        };
+        // A standby need not send anything while it waits.
+        let has_standby = workload.fleets[kind.fleet].has_leader;
+        had_work
+            && (has_standby
+                || round.is_alone
+                || is_at_queue
+                || self.job.is_none()
+                || self.rivals(jobs, has_other_item, until).any(is_in_time))
+    }
+
+    /// Returns the jobs of other copies that have named the same data, no later than `until`.
+    pub fn rivals<'j>(
+        &'j self,
+        jobs: &'j Jobs,
+        has_other_item: bool,
+        until: SimTime,
+    ) -> impl Iterator<Item = &'j Job> {
+        jobs.all[self.first_job..].iter().take_while(move |it| it.began <= until).filter(
+            move |rival| {
+                let Some(own) = self.job.map(|it| &jobs.all[it]) else { return false };
+                let has_same_data = rival
+                    .names
+                    .iter()
+                    .any(|(name, at)| *at <= until && own.names.contains_key(name));
+                let has_same_item = rival.item == self.item
+                    || self.item.is_none()
+                    || rival.item.is_none() && rival.work.is_none();
+                let is_at_work = !rival.is_over || rival.last >= own.began.min(self.began);
+                // A fault can end a job before it has named the data that it shares.
+                let is_there = has_same_data
+                    || own.work.is_none() && !rival.names.is_empty() && until == self.ended;
+                rival.copy != self.copy && is_at_work && is_there && has_same_item != has_other_item
+            },
+        )
+    }
+}
+
+fn has_found_nothing(job: &Job, kind: &JobKind) -> bool {
+    let is_known = kind
+        .idle
+        .iter()
+        .any(|it| it.path.is_subset(&job.path) && (it.is_refused || !job.is_refused));
+    // A service may answer a repeated request in a way that its load never shows.
+    let has_got_locks =
+        kind.idle.is_empty() && job.call.is_some() && !job.is_refused && !job.exchanges.is_empty();
+    job.is_over && (is_known || has_got_locks)
+}

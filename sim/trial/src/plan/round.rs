@@ -1,0 +1,172 @@
+//! One fault at one step of a job, while a rival works on the same data.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use fencepost_product::{Act, Row, Then};
+use fencepost_search::table::{NO_ANSWER, SIGTERM};
+use fencepost_search::{Phase, Sum};
+use serde::{Deserialize, Serialize};
+
+use super::attempt::Attempt;
+use super::moment::Moment;
+use super::workload::{StepId, Workload};
+use crate::format::{self, is_default};
+use crate::time::size_in_words;
+
+/// The rounds of one run. Without any, the run does the jobs one after the other.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Rounds {
+    pub list: Vec<Round>,
+    /// The run plays only so many rounds. Until then, it is the same as without this limit.
+    #[serde(skip_serializing_if = "is_default")]
+    pub most: Option<usize>,
+    /// A job that has begun waits for the other one for at most this long. It is within the user's limit for a pause.
+    #[serde(with = "format::time")]
+    pub longest_stop: Duration,
+    /// Whether that limit also holds for a worker between two jobs.
+    #[serde(skip_serializing_if = "is_default")]
+    pub keeps_schedule: bool,
+    /// Whether a probe may send a request once more although the load has had its answer.
+    #[serde(skip_serializing_if = "is_default")]
+    pub repeats_requests: bool,
+    /// The run holds the same jobs back, and makes no fault. It shows whether that alone does harm.
+    #[serde(skip)]
+    pub is_control: bool,
+    /// A probe gives up after a minute, unless its round is the first. The search then plays that round alone.
+    #[serde(skip)]
+    pub is_hasty: bool,
+    /// A saved plan measures this again.
+    #[serde(skip)]
+    pub workload: Arc<Workload>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Round {
+    #[serde(with = "format::row", rename = "fault")]
+    pub row: Row,
+    #[serde(default, skip_serializing_if = "is_default", with = "format::time")]
+    pub size: Duration,
+    #[serde(with = "format::PhaseName", rename = "at")]
+    pub phase: Phase,
+    pub step: StepId,
+    /// The place of the job's kind in the workload, and that of the rival among the rivals of this kind.
+    #[serde(default, skip_serializing_if = "is_default", rename = "job")]
+    pub kind: usize,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub rival: usize,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub order: Order,
+    /// The job stops at `step`, and the fault hits its rival after so many different requests.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub hits_waiter: Option<usize>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub is_last_piece: bool,
+    /// Whether the job of a service gets its fault alone, since the load has no rival for it.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub is_alone: bool,
+    /// The faults that follow the first one, before the job sends its request.
+    #[serde(default, skip_serializing_if = "is_default", with = "format::SumKeys")]
+    pub then: Sum,
+    #[serde(default, skip_serializing_if = "is_default", with = "format::time")]
+    pub then_cut: Duration,
+}
+
+/// How far the rival gets before the job goes on.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Order {
+    #[default]
+    RivalFinishes,
+    /// The rival reads, and writes only after the job. A token on the writes alone fails only then.
+    RivalReads,
+    /// Both send each request at the same time. A lock that is taken in two steps fails only then.
+    Abreast,
+}
+
+impl Rounds {
+    /// Says what the last round does. Any copy can meet its fault.
+    pub fn comment(&self) -> String {
+        let last = self.list.last().filter(|_| self.most.is_none());
+        let sentence = last.map(|it| it.sentence(1, it.size, &it.step.request)).unwrap_or_default();
+        sentence.replace("Copy 1", "A copy").replace("copy 1", "a copy")
+    }
+}
+
+impl Round {
+    pub fn new(row: Row, size: Duration, phase: Phase, kind: usize, step: &StepId) -> Self {
+        Self {
+            row,
+            size,
+            phase,
+            kind,
+            step: step.clone(),
+            rival: 0,
+            order: Order::default(),
+            hits_waiter: None,
+            is_last_piece: false,
+            is_alone: false,
+            then: Sum::default(),
+            then_cut: Duration::ZERO,
+        }
+    }
+
+    pub fn ends_copy(&self) -> bool {
+        matches!(self.row.act, Act::Kill | Act::PowerLoss)
+            || self.row.then.contains(&Then::ClientKilled)
+            || self.row == SIGTERM
+    }
+
+    /// Whether the fault only takes time, so that it shows nothing unless the rival comes meanwhile.
+    pub fn is_delay(&self) -> bool {
+        matches!(self.row.act, Act::Pause | Act::LateWrite | Act::SlowDisk) && !self.ends_copy()
+    }
+
+    /// Returns the round without a rival, if its fault can also break a job off by itself.
+    pub fn alone(&self) -> Option<Self> {
+        (!self.is_delay() && self.hits_waiter.is_none() && !self.is_alone)
+            .then(|| Self { is_alone: true, ..self.clone() })
+    }
+
+    pub fn is_sum(&self) -> bool {
+        self.then != Sum::default() || !self.then_cut.is_zero()
+    }
+
+    /// Returns the fault as the summary of a search counts it. `request` is the one that it has hit.
+    pub fn attempt(&self, request: &str) -> Attempt {
+        let mut moment = Moment::default();
+        request.clone_into(&mut moment.kind.request.name);
+        Attempt {
+            slow: self.then,
+            cut: self.then_cut,
+            ..Attempt::new(&self.row, Some(self.size), &moment)
+        }
+    }
+
+    /// Says what has happened to the copy with this number, and at which request.
+    pub fn sentence(&self, copy: usize, size: Duration, request: &str) -> String {
+        let place = match self.phase {
+            Phase::Sent => format!("while `{request}` was on its way"),
+            Phase::Coming => format!("between `{request}` and its answer"),
+            _ => format!("before `{request}`"),
+        };
+        let fault = match self.row {
+            _ if self.order == Order::Abreast => {
+                format!("Copy {copy} sent each request at the same time as another copy.")
+            }
+            row if row == SIGTERM => format!("Copy {copy} got SIGTERM {place}."),
+            row if row == NO_ANSWER => format!("Copy {copy} got no answer to `{request}`."),
+            Row { act: Act::SlowMessage, .. } => {
+                format!("Each message of copy {copy} took {} longer.", size_in_words(self.size))
+            }
+            _ => self.attempt(request).sentence(copy, size, &place, true),
+        };
+        match (self.hits_waiter, self.is_last_piece) {
+            (Some(_), _) => fault + " Another copy was in the middle of its work.",
+            (_, true) => fault + " Only one piece was left.",
+            _ => fault,
+        }
+    }
+}

@@ -1,0 +1,134 @@
+//! One turn of the rounds: what their parts read, and what they decide.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use fencepost_world::SimTime;
+
+use crate::log::{Jobs, RoundsRecord};
+use crate::plan::{Fleet, Item, JobKind, Round, Rounds, StepId};
+use crate::schedule::view::{Commands, Unsent, View};
+use crate::settings::Settings;
+
+/// Two jobs that go abreast wait for each other's next request for this long.
+const IN_STEP: Duration = Duration::from_millis(20);
+
+/// What has to wait. Each turn decides that anew, so nothing waits by mistake after its round.
+#[derive(Clone, Debug, Default)]
+pub struct Waits {
+    /// The ids of unsent requests.
+    pub requests: BTreeSet<u64>,
+    /// The copies whose processes stand still. That is no fault.
+    pub copies: BTreeSet<usize>,
+    /// The load's clock runs only while a request is needed, so that its time-outs do not run out.
+    pub needs_load: bool,
+    /// The real server that waits for its disk, and until when.
+    pub stall: Option<(String, SimTime)>,
+    pub next_turn: Option<SimTime>,
+}
+
+/// The two jobs of a round.
+#[derive(Clone, Debug, Default)]
+pub struct Pair {
+    /// `None` for whichever worker comes to the step first.
+    pub victim: Option<usize>,
+    pub rivals: Vec<usize>,
+    pub item: Item,
+    /// For a service, the places of the two requests among those of the load.
+    pub requests: Option<[usize; 2]>,
+}
+
+/// An unsent request as a step of its job.
+pub struct Next<'t> {
+    pub unsent: &'t Unsent,
+    pub step: StepId,
+    pub begins_job: bool,
+}
+
+pub struct Turn<'t> {
+    pub now: SimTime,
+    pub view: &'t View<'t>,
+    pub settings: &'t Settings,
+    pub plan: &'t Rounds,
+    pub next: &'t [Next<'t>],
+    pub record: &'t mut RoundsRecord,
+    pub commands: &'t mut Commands,
+    pub waits: Waits,
+}
+
+impl<'t> Turn<'t> {
+    pub const fn jobs(&self) -> &Jobs {
+        &self.record.jobs
+    }
+
+    pub fn kind(&self, round: &Round) -> &'t JobKind {
+        &self.plan.workload.kinds[round.kind]
+    }
+
+    pub fn fleet(&self, round: &Round) -> &'t Fleet {
+        &self.plan.workload.fleets[self.kind(round).fleet]
+    }
+
+    /// If that time is still to come, the rounds get a turn then.
+    pub fn is_past(&mut self, time: SimTime) -> bool {
+        if self.now < time {
+            self.waits.next_turn = Some(self.waits.next_turn.map_or(time, |it| it.min(time)));
+        }
+        self.now >= time
+    }
+
+    /// Holds a request back until it has waited for this long. Returns whether it still waits.
+    pub fn hold(&mut self, unsent: &Unsent, longest: Duration) -> bool {
+        let waits = !self.is_past(unsent.since + longest);
+        self.waits.requests.extend(waits.then_some(unsent.id));
+        waits
+    }
+
+    /// The same, and its process stands still meanwhile. So none of its time-outs fires.
+    pub fn hold_copy(&mut self, unsent: &Unsent, longest: Duration) -> bool {
+        let waits = self.hold(unsent, longest);
+        self.waits.copies.extend(waits.then_some(unsent.copy));
+        waits
+    }
+
+    /// The same for a job that has not come to its data. A long wait can still do harm, so the record keeps the longest one.
+    pub fn hold_back(&mut self, unsent: &Unsent, longest: Duration) -> bool {
+        let waited = self.now.saturating_since(unsent.since).min(longest);
+        self.record.longest_hold = self.record.longest_hold.max(waited);
+        self.hold_copy(unsent, longest)
+    }
+
+    /// Lets the requests of these copies go out together.
+    pub fn keep_abreast(&mut self, copies: &[usize]) {
+        let own = Vec::from_iter(
+            self.next.iter().map(|it| it.unsent).filter(|it| copies.contains(&it.copy)),
+        );
+        if own.iter().all(|it| it.copy == own[0].copy) {
+            own.iter().for_each(|it| _ = self.hold(it, IN_STEP.min(self.plan.longest_stop)));
+        } else if self.settings.servers.real.contains(&own[0].server) {
+            // A statement takes no virtual time. Two of them overlap inside the server only while it is stalled.
+            self.waits.stall = Some((own[0].server.clone(), self.now + IN_STEP));
+        }
+    }
+
+    /// Returns how many more jobs of a kind work on an item in the run without faults.
+    pub fn work_left(&self, kind: usize, item: &Item) -> usize {
+        let (known, done) = (&self.plan.workload.kinds[kind], self.jobs().done(kind));
+        let in_all = known.count().saturating_sub(done.clone().count());
+        if item.is_none() {
+            return in_all;
+        }
+        let of_item =
+            known.count_of(item).saturating_sub(done.filter(|it| it.item == *item).count());
+        if known.is_finite { of_item.min(in_all) } else { of_item }
+    }
+
+    /// Whether a round can use this item now.
+    pub fn suits(&self, round: &Round, item: &Item) -> bool {
+        let (kind, left) = (self.kind(round), self.work_left(round.kind, item));
+        match round.is_last_piece {
+            true => left == 1 && (item.is_none() || kind.sold_out.contains(item)),
+            false => left > 0 || !kind.is_finite && !kind.sold_out.contains(item),
+        }
+    }
+}

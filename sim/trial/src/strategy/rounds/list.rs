@@ -1,0 +1,389 @@
+//! Lists the rounds for some faults. The cheap rounds that find the most come first, and each crash costs a start.
+
+use std::time::Duration;
+
+use fencepost_product::{Act, Row, Target};
+use fencepost_search::table::{
+    self, ALL_LIMITS, CUT, EVERYDAY, HOLDER_KILLED, LATE_WRITE, NO_ANSWER, PAUSE, SERVER_AHEAD,
+    SIGTERM,
+};
+use fencepost_search::{Limits, Phase, Sum};
+
+use crate::lease::{Expiry, LONGEST_LEASE};
+use crate::plan::{JobKind, JobStep, Named, Order, Role, Round, Workload};
+
+/// Of a statement in a loop, a fault meets so many at its beginning, and the last one.
+const FIRST_OF_LOOP: usize = 2;
+/// A job that waits has up to so many kinds of requests that a job without a rival lacks.
+const STEPS_OF_WAIT: usize = 3;
+/// Clients of HTTP and of databases mostly give up within this time.
+const TIMEOUTS: Duration = Duration::from_secs(60);
+
+/// The faults that the rounds shall try.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Wanted {
+    /// Each has its size. A fault without one lasts until a rival has worked.
+    pub rows: Vec<(Row, Option<Duration>)>,
+    /// The sizes of the faults that also come together.
+    pub sum: Sum,
+}
+
+impl Wanted {
+    /// Whether rounds can make the fault of a row.
+    pub fn can_have(row: &Row) -> bool {
+        let is_of_copy =
+            matches!(row.target, Target::Client | Target::Rivals) && row.settings.is_empty();
+        is_of_copy && table::ROWS.contains(row) || row.name == SERVER_AHEAD.name
+    }
+
+    /// Returns these rows within the limits, and no larger than `most`.
+    pub fn within(
+        rows: impl Iterator<Item = Row>,
+        limits: &Limits,
+        most: Option<Duration>,
+    ) -> Self {
+        let size = |name: &str| limits.of(name).into_iter().chain(most).min();
+        let sized = |row: Row| {
+            (row, size(if row.act == Act::LateWrite { LATE_WRITE.name } else { row.name }))
+        };
+        let part = |row: Row| {
+            limits
+                .of(row.name)
+                .and(size(row.name))
+                .filter(|_| !limits.never.contains(ALL_LIMITS.name))
+                .unwrap_or_default()
+        };
+        Self {
+            rows: rows.map(sized).filter(|it| it.1 != Some(Duration::ZERO)).collect(),
+            sum: Sum {
+                pause: part(PAUSE),
+                late: part(LATE_WRITE),
+                cut: part(CUT),
+                clock: part(SERVER_AHEAD),
+            },
+        }
+    }
+
+    /// Returns those of the named faults that hit a copy.
+    pub fn of_named(all: &[Named]) -> Self {
+        let row = |named: &Named| match named {
+            Named::Pause => Some((PAUSE, None)),
+            Named::LateWrite => Some((LATE_WRITE, None)),
+            Named::Crash => Some((HOLDER_KILLED, None)),
+            Named::Partition => Some((CUT, None)),
+            Named::Delay => Some((Row { act: Act::SlowMessage, ..CUT }, Some(EVERYDAY))),
+            Named::DropConnection => {
+                Some((*table::ROWS.iter().find(|it| it.act == Act::Reset)?, None))
+            }
+            _ => None,
+        };
+        Self { rows: all.iter().filter_map(row).collect(), sum: Sum::default() }
+    }
+
+    /// Returns the fault of a round, for all steps.
+    pub fn like(round: &Round) -> Self {
+        let act = match round.row.act {
+            Act::SlowDisk => Act::LateWrite,
+            Act::CutFromServers => Act::Cut,
+            other => other,
+        };
+        let pause = if act == Act::Pause && round.is_sum() { round.size } else { round.then.pause };
+        Self {
+            rows: vec![(Row { act, ..round.row }, Some(round.size))],
+            sum: Sum { pause, cut: round.then_cut, ..round.then },
+        }
+    }
+
+    /// `real` has the names of the real servers.
+    pub fn rounds(&self, workload: &Workload, real: &[String]) -> Vec<Round> {
+        let mut all: Vec<Round> = Vec::new();
+        for (place, kind) in workload.kinds.iter().enumerate() {
+            let list = List { wanted: self, workload, real, place, kind };
+            let mut own = Vec::from_iter(
+                self.rows.iter().flat_map(|it| list.of_row(it.0, it.1)).chain(list.sums()),
+            );
+            // A rare kind, such as the first job on an item, gets few chances. Its other steps have had their rounds.
+            if is_rare(place, workload) {
+                own.retain(|it| {
+                    workload.kinds[..place].iter().all(|kind| kind.place_of(&it.step).is_none())
+                });
+            }
+            all.extend(if kind.rivals.is_empty() {
+                own.iter().filter_map(Round::alone).collect()
+            } else {
+                own
+            });
+        }
+        all.sort_by_key(|it| (it.is_last_piece, it.ends_copy(), !it.is_delay(), it.is_sum()));
+        all
+    }
+}
+
+/// Whether another kind of job has the same writes, or fewer, and comes much more often.
+pub fn is_rare(place: usize, workload: &Workload) -> bool {
+    let kind = &workload.kinds[place];
+    workload.kinds[..place]
+        .iter()
+        .any(|usual| usual.writes.is_subset(&kind.writes) && usual.count() > 4 * kind.count())
+}
+
+/// The rounds of one kind of job.
+struct List<'l> {
+    wanted: &'l Wanted,
+    workload: &'l Workload,
+    real: &'l [String],
+    place: usize,
+    kind: &'l JobKind,
+}
+
+impl<'l> List<'l> {
+    fn of_row(&self, row: Row, size: Option<Duration>) -> Vec<Round> {
+        // A watchdog runs on during these faults, so a rival may never get the lock.
+        let reach = self
+            .workload
+            .shortest_ttl
+            .map_or(TIMEOUTS, |it| Expiry::After(it).until_taken().clamp(TIMEOUTS, LONGEST_LEASE));
+        let before = |steps: Vec<&JobStep>, size| self.at(row, size, Phase::BeforeSending, steps);
+        let first_use =
+            self.steps(|it| matches!(it.role, Role::Read | Role::Write)).into_iter().take(1);
+        match row.act {
+            _ if row == SIGTERM => before(self.steps(|_| true), Duration::ZERO),
+            _ if row == NO_ANSWER => before(self.calls(), Duration::ZERO),
+            Act::Pause => self.pauses(row, size.unwrap_or(LONGEST_LEASE)),
+            Act::LateWrite if !row.then.is_empty() => {
+                before(self.steps(|it| it.commits_data), size.unwrap_or(EVERYDAY))
+            }
+            Act::LateWrite => self.late_writes(row, size.unwrap_or(reach)),
+            Act::Cut => self.cuts(row, size.unwrap_or(reach)),
+            Act::Reset => self.resets(row),
+            Act::Kill | Act::PowerLoss => self.crashes(row),
+            Act::SlowMessage => {
+                before(self.steps(|_| true).into_iter().take(1).collect(), size.unwrap_or(EVERYDAY))
+            }
+            // A step of the servers' clock hits all of them already.
+            Act::ClockAhead | Act::ClockBehind if row.target != Target::AllServers => {
+                before(first_use.collect(), size.unwrap_or(reach))
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    /// Returns the steps that matter and pass a test.
+    fn steps(&self, test: impl Fn(&JobStep) -> bool) -> Vec<&'l JobStep> {
+        let is_outer = |step: &JobStep| {
+            step.id.nth < FIRST_OF_LOOP
+                || self.is_last(step)
+                || step.commits_data && step.role == Role::Other
+        };
+        self.kind.steps.iter().filter(|it| it.matters() && is_outer(it) && test(it)).collect()
+    }
+
+    /// Whether the job sends no further request of this shape.
+    fn is_last(&self, step: &JobStep) -> bool {
+        self.kind.steps.iter().all(|it| it.id.shape != step.id.shape || it.id.nth <= step.id.nth)
+    }
+
+    /// Whether the job acts here on what it has read. The other writes of a transaction show only with its commit.
+    fn is_decisive(&self, step: &JobStep) -> bool {
+        step.commits_data
+            || self.kind.first_writes().iter().any(|it| self.kind.steps[*it].id == step.id)
+    }
+
+    /// Whether a server keeps something of this step when the connection breaks afterwards, or a lock begins.
+    fn is_lasting(&self, step: &JobStep) -> bool {
+        step.commits || matches!(step.role, Role::Take | Role::Release | Role::Renewal)
+    }
+
+    fn at(&self, row: Row, size: Duration, phase: Phase, steps: Vec<&JobStep>) -> Vec<Round> {
+        steps.into_iter().map(|it| Round::new(row, size, phase, self.place, &it.id)).collect()
+    }
+
+    fn in_middle(&self, row: Row, size: Duration) -> Round {
+        Round::new(row, size, Phase::BeforeSending, self.place, &self.kind.middle().id)
+    }
+
+    fn pauses(&self, row: Row, size: Duration) -> Vec<Round> {
+        let before = |steps| self.at(row, size, Phase::BeforeSending, steps);
+        let decisive = before(self.steps(|it| self.is_decisive(it)));
+        let others = before(self.steps(|it| !self.is_decisive(it) && it.role != Role::Write));
+        let with_others = (1..self.kind.rivals.len())
+            .flat_map(|rival| decisive.iter().map(move |it| Round { rival, ..it.clone() }));
+        // Two workers, or two slow requests, can be lined up for one item only at the step that names it.
+        let fleet = &self.workload.fleets[self.kind.fleet];
+        let mut starts = Vec::from_iter(
+            [
+                self.steps(|_| !fleet.has_leader),
+                self.steps(|it| {
+                    it.names_item && (!fleet.is_service || self.kind.slow_entry().is_some())
+                }),
+            ]
+            .into_iter()
+            .filter_map(|it| it.first().copied()),
+        );
+        starts.dedup_by_key(|it| &it.id);
+        let first = before(starts).into_iter();
+        let abreast = Vec::from_iter(first.map(|it| Round {
+            order: Order::Abreast,
+            size: size.min(EVERYDAY),
+            ..it
+        }));
+        let mut all = [decisive.clone(), abreast.clone(), with_others.collect(), others].concat();
+        if size > EVERYDAY {
+            all.extend(decisive.iter().map(|it| Round { order: Order::RivalReads, ..it.clone() }));
+        }
+        // Both jobs check the stock before either takes a piece: without a lock, before it, or after an early release.
+        // Each of these rounds needs a run of its own.
+        if self.kind.sold_out.iter().any(|it| self.kind.count_of(it) > 1) {
+            let has_read_before = |step: &JobStep| {
+                self.steps(|it| it.role == Role::Read)
+                    .first()
+                    .is_some_and(|it| it.offset < step.offset)
+            };
+            let take = before(self.steps(|it| it.role == Role::Take && has_read_before(it)))
+                .into_iter()
+                .next();
+            let commit =
+                before(self.steps(|it| it.commits_data && it.offset >= self.kind.middle().offset))
+                    .into_iter()
+                    .next();
+            let has_lock = !self.steps(|it| it.role == Role::Take).is_empty();
+            let main = match abreast.last().filter(|_| !has_lock) {
+                _ if size > EVERYDAY => Some(self.in_middle(row, size)),
+                abreast => abreast.cloned().or(commit),
+            };
+            all.extend(take.into_iter().chain(main).map(|it| Round { is_last_piece: true, ..it }));
+        }
+        all
+    }
+
+    fn late_writes(&self, row: Row, size: Duration) -> Vec<Round> {
+        let mut all =
+            self.at(row, size, Phase::BeforeSending, self.steps(|it| self.is_decisive(it)));
+        if size > EVERYDAY {
+            all.push(Round { order: Order::RivalReads, ..self.in_middle(row, size) });
+        }
+        // A statement that commits by itself can also be slow inside its server.
+        let inside = self.steps(|it| {
+            it.commits_data && it.role == Role::Write && self.real.contains(&it.server)
+        });
+        [
+            all,
+            self.at(
+                Row { act: Act::SlowDisk, ..row },
+                size.min(EVERYDAY),
+                Phase::BeforeSending,
+                inside,
+            ),
+        ]
+        .concat()
+    }
+
+    /// A cut delays a request or its answer, and a time-out may then fire.
+    fn cuts(&self, row: Row, size: Duration) -> Vec<Round> {
+        let steps = || self.steps(|it| self.is_lasting(it) && self.is_last(it) && !it.is_of_shop);
+        let mut all =
+            [Phase::Sent, Phase::Coming].map(|phase| self.at(row, size, phase, steps())).concat();
+        all.extend(self.at_waiter(row, size, &[Phase::Sent]));
+        all.extend(
+            self.has_other_server()
+                .then(|| self.in_middle(Row { act: Act::CutFromServers, ..row }, size)),
+        );
+        all
+    }
+
+    /// A request without a lasting effect may as well be lost as its answer.
+    fn resets(&self, row: Row) -> Vec<Round> {
+        let requests = self.at(row, Duration::ZERO, Phase::Sent, self.steps(|it| !it.is_of_shop));
+        let answers = self.at(
+            row,
+            Duration::ZERO,
+            Phase::Coming,
+            self.steps(|it| self.is_lasting(it) && !it.is_of_shop),
+        );
+        // The lock of a session ends with its connection, while a slow holder still writes to another server.
+        let then = Sum { clock: Duration::ZERO, cut: Duration::ZERO, ..self.wanted.sum };
+        let of_lock =
+            self.has_other_server().then(|| Round { then, ..self.in_middle(row, Duration::ZERO) });
+        [
+            self.at_waiter(row, Duration::ZERO, &[Phase::Sent, Phase::Coming]),
+            requests,
+            answers,
+            Vec::from_iter(of_lock),
+        ]
+        .concat()
+    }
+
+    /// A leader may have its lock on a server that none of its jobs asks.
+    fn has_other_server(&self) -> bool {
+        self.workload.fleets[self.kind.fleet].has_leader
+            || self.kind.steps.iter().any(|it| it.server != self.kind.middle().server)
+    }
+
+    fn at_waiter(&self, row: Row, size: Duration, phases: &[Phase]) -> Vec<Round> {
+        let until_lock = self.steps(|it| it.id.nth == 0).iter().rposition(|it| {
+            matches!(it.role, Role::Take | Role::Renewal) && it.offset <= self.kind.middle().offset
+        });
+        let count = until_lock.map_or(1, |it| it + 1 + STEPS_OF_WAIT);
+        let round =
+            |(step, phase)| Round { hits_waiter: Some(step), phase, ..self.in_middle(row, size) };
+        (0..count)
+            .flat_map(|step| phases.iter().map(move |phase| (step, *phase)))
+            .map(round)
+            .collect()
+    }
+
+    /// A crash leaves the same behind anywhere between two lasting steps.
+    fn crashes(&self, row: Row) -> Vec<Round> {
+        let mut steps =
+            self.steps(|it| self.is_lasting(it) && (it.commits_data || self.is_last(it)));
+        steps.pop();
+        // The late write of a crashed copy leaves the same as a crash after that write.
+        let has_late_write = self.wanted.rows.iter().any(|it| !it.0.then.is_empty());
+        steps.pop_if(|it| it.commits_data && has_late_write);
+        let mut all = self.at(row, Duration::ZERO, Phase::Coming, steps);
+        if all.is_empty() || row.act == Act::PowerLoss {
+            all.extend(
+                self.at(
+                    row,
+                    Duration::ZERO,
+                    Phase::BeforeSending,
+                    self.steps(|it| it.commits_data),
+                )
+                .pop(),
+            );
+        }
+        // A script can put a refused job into a queue.
+        if self.kind.steps.iter().any(|it| it.role == Role::Take && it.is_opaque) {
+            all.extend(self.at_waiter(row, Duration::ZERO, &[Phase::Coming]).into_iter().take(1));
+        }
+        all
+    }
+
+    /// Returns the first call to each server after each request for a lock, and each call that writes. The lock's own requests are none.
+    fn calls(&self) -> Vec<&'l JobStep> {
+        let mut all = Vec::from_iter(
+            self.kind.steps.iter().filter(|it| !it.is_of_shop && it.id.nth < FIRST_OF_LOOP),
+        );
+        all.dedup_by(|next, first| {
+            next.server == first.server && first.role.max(next.role) <= Role::Read
+        });
+        let first_lock = all.iter().position(|it| it.role == Role::Take).unwrap_or_default();
+        all.split_off(first_lock)
+            .into_iter()
+            .filter(|it| !matches!(it.role, Role::Take | Role::Release | Role::Renewal))
+            .collect()
+    }
+
+    fn sums(&self) -> Vec<Round> {
+        let Sum { pause, late, cut, clock } = self.wanted.sum;
+        let then = Sum { late, clock, ..Sum::default() };
+        let is_sum = [pause, late, cut, clock].iter().filter(|it| !it.is_zero()).count() > 1;
+        let all = self.at(
+            PAUSE,
+            pause,
+            Phase::BeforeSending,
+            self.steps(|it| is_sum && self.is_decisive(it)),
+        );
+        all.into_iter().map(|it| Round { then, then_cut: cut, ..it }).collect()
+    }
+}
