@@ -75,7 +75,8 @@ fn a_stock_in_redis_is_judged_directly_and_through_a_copy() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_real_redis_shows_its_grants_and_their_lease() {
-    let options = "--with redis --faults none --setup '$APP fill' --load '$APP buy' --verify true";
+    let options =
+        "--with redis --faults none --setup '$APP fill' --load '$APP buy' --verify true --full";
     let output = tried(options, "$APP serve", &[]);
     for part in ["lease 10s", "; 6 grants", "that buyer's on the server"] {
         assert!(stdout(&output).contains(part), "{part}: {}{}", stdout(&output), stderr(&output));
@@ -340,7 +341,7 @@ fn the_report_of_a_service_with_its_data_in_redis_has_no_shop_and_no_old_data() 
 
 #[test]
 fn the_user_sets_the_date_and_the_report_names_it() {
-    let options = "--faults none --date 2031-03-01T10:30 --verify 'date -u +seen:%FT%R'";
+    let options = "--full --faults none --date 2031-03-01T10:30 --verify 'date -u +seen:%FT%R'";
     let output = tried(options, HOLD, &[]);
     for part in ["seen:2031-03-01T10:30", "\ndate      2031-03-01T10:30:00Z", "--date 2031-03-01"] {
         assert!(stdout(&output).contains(part), "{part}: {}", stdout(&output));

@@ -122,7 +122,7 @@ fn a_fault_that_shows_nothing_is_named() {
 #[test]
 fn without_a_fault_nothing_is_wrong_though_copies_say_late_that_they_have_released() {
     // On a busy machine, a copy can stop for longer than a second.
-    let output = worker(&["--faults", "none", "--stock", "40"], &["lease=30000"]);
+    let output = worker(&["--faults", "none", "--stock", "40", "--full"], &["lease=30000"]);
     assert_eq!(output.status.code(), Some(0), "{}", stdout(&output));
     assert!(stdout(&output).contains("stock 40, 0 left, 40 sold: 0 oversold"));
 }
@@ -130,7 +130,8 @@ fn without_a_fault_nothing_is_wrong_though_copies_say_late_that_they_have_releas
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_program_that_never_releases_is_named() {
-    let output = worker(&["--faults", "none", "--max-wait", "6s", "--limit", "20s"], &["keep"]);
+    let output =
+        worker(&["--faults", "none", "--max-wait", "6s", "--limit", "20s", "--full"], &["keep"]);
     assert!(stdout(&output).contains("seed 0; 20.0"), "{}", stdout(&output));
     assert_eq!(output.status.code(), Some(1));
     assert!(stdout(&output).contains("violated: long-wait"), "{}", stdout(&output));

@@ -31,7 +31,7 @@ fn a_seed_gives_one_digest_and_a_failure_is_run_a_second_time() {
         "{report:#}"
     );
     assert_eq!(report["repeats"]["runs"], 2);
-    let text = stdout(&tried("--faults pause", "")).to_owned();
+    let text = stdout(&tried("--full --faults pause", "")).to_owned();
     let digest = report["digest"].as_str().expect("a digest");
     assert!(
         text.contains(&format!("replays   a second run had the same digest, {digest}")),
@@ -118,7 +118,7 @@ fn a_step_of_the_servers_clock_ends_a_lease_early() {
 fn a_step_of_one_copys_clock_breaks_a_lock_that_trusts_it() {
     // A real Redis follows the step of its clock too.
     for (options, own, node) in [("", "stamps", "buyer-"), ("--with redis-server", "", "redis")] {
-        let output = tried(&format!("--faults clock --repeat 1 {options}"), own);
+        let output = tried(&format!("--full --faults clock --repeat 1 {options}"), own);
         let text = stdout(&output);
         assert_eq!(output.status.code(), Some(1), "{text}");
         assert!(
