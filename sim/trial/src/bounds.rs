@@ -16,6 +16,9 @@ const STUCK_AFTER_LEASE: Duration = Duration::from_secs(10);
 /// [`Servers::recover_after`](crate::settings::Servers::recover_after) is much longer: it leaves time for failovers that fail at first.
 pub const RECOVERY: Duration = Duration::from_secs(30);
 
+/// SIGKILL follows SIGTERM after this time. Source: Kubernetes, `terminationGracePeriodSeconds`.
+pub const GRACE: Duration = Duration::from_secs(30);
+
 /// In a search, a lock is stuck only after this time, because a copy may wait for long after an error.
 pub const LEAST_STUCK: Duration = Duration::from_secs(60);
 

@@ -34,7 +34,15 @@ pub fn with_reports<T>(spinner: &ProgressBar, work: impl FnOnce() -> T) -> T {
             while spinner.is_hidden()
                 && ended.recv_timeout(until_next()) == Err(RecvTimeoutError::Timeout)
             {
-                announce(spinner, &format!("after {} s: {}", seconds(), spinner.message()));
+                let message = Some(spinner.message()).filter(|it| !it.is_empty());
+                announce(
+                    spinner,
+                    &format!(
+                        "after {} s: {}",
+                        seconds(),
+                        message.unwrap_or_else(|| spinner.prefix())
+                    ),
+                );
             }
         });
         let _running = running;

@@ -104,7 +104,11 @@ pub const SKIPPED_RELEASE: Cause =
     cause(Mistake::SkippedRelease, "release the lock on every path, as in `finally`");
 pub const EXIT_WITH_LOCK: Cause = cause(
     Mistake::SkippedRelease,
-    "after SIGTERM, end the job and release the lock before the exit",
+    "after SIGTERM, end the job and release the lock before the exit. Only the first process of a copy gets the signal",
+);
+pub const KILLED_WITH_LOCK: Cause = cause(
+    Mistake::SkippedRelease,
+    "end the job within 30 s after SIGTERM, or use a short lease and renew it",
 );
 pub const ENDLESS_RENEWAL: Cause = cause(
     Mistake::EndlessRenewal,

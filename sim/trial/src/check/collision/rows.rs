@@ -10,6 +10,7 @@ use serde::Serialize;
 
 use super::mistake::{Cause, Mistake};
 use super::updates::done;
+use crate::bounds::GRACE;
 use crate::log::{Exchange, Job, Log};
 use crate::settings::Settings;
 use crate::time::{TICK, size_in_words};
@@ -220,9 +221,22 @@ pub fn faults(copy: usize, [from, until]: [SimTime; 2], settings: &Settings, log
     });
     // The crash after SIGTERM only starts the new copy.
     match last_fault(log).filter(|it| it.row == SIGTERM && it.copy == copy && it.began <= until) {
-        Some(it) => vec![(it.began, "(gets SIGTERM)".to_owned())],
+        Some(it) => {
+            let kill = killed_at(log)
+                .filter(|at| *at <= until)
+                .map(|at| (at, "(gets SIGKILL)".to_owned()));
+            [(it.began, "(gets SIGTERM)".to_owned())].into_iter().chain(kill).collect()
+        }
         None => own.rev().take(MOST_SHOWN).collect(),
     }
+}
+
+/// Returns the time of SIGKILL, if the copy of the last fault has not ended after SIGTERM.
+pub fn killed_at(log: &Log) -> Option<SimTime> {
+    let deadline = last_fault(log).filter(|it| it.row == SIGTERM)?.began + GRACE;
+    let crash =
+        log.run.faults.iter().rfind(|it| matches!(it.fault.action, Action::Crash { .. }))?;
+    crash.began_at.filter(|at| *at >= deadline)
 }
 
 /// The events of one instant are in the order of the sides, except at the instant `swapped`.

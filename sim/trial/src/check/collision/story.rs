@@ -1,5 +1,7 @@
 //! Tells a collision in a sentence, and in a few rows for each of the two copies.
 
+use std::collections::BTreeSet;
+
 use fencepost_world::SimTime;
 
 use super::locks::{Held, lock_of, locks, second_hold};
@@ -46,6 +48,9 @@ impl Collision {
                 .flat_map(|it| &it.shown)
                 .filter(|own| own.copy == it.copy() && !std::ptr::eq(**own, it.read));
             all.extend(shown.map(|it| event(it)));
+            if found.is_none() && lock.is_none() {
+                all.extend(other_writes(it, pair.begins(), log).into_iter().map(event));
+            }
             let from = all.iter().map(|it| it.0).fold(pair.begins(), SimTime::min);
             all.extend(faults(it.copy(), [from, pair.ends()], settings, log));
             all
@@ -176,6 +181,17 @@ fn events(update: Update<'_>, lock: Option<&Held>, is_stale: bool, log: &Log) ->
     let release = lock.filter(|it| it.is_released && !it.is_of_rows);
     all.extend(release.map(|it| (it.until, format!("releases {}", lock_name(it)))));
     all
+}
+
+/// Returns the last write of each form that a copy has sent between `since` and its read. One of them may be its way past the lock.
+fn other_writes<'l>(update: Update<'l>, since: SimTime, log: &'l Log) -> Vec<&'l Exchange> {
+    let before = log.traffic.exchanges.iter().filter(|it| {
+        it.copy == update.copy()
+            && it.request.may_write()
+            && (since..update.read.sent).contains(&it.sent)
+    });
+    let mut shapes = BTreeSet::new();
+    before.rev().filter(|it| shapes.insert(it.request.shape())).take(MOST_WRITES).collect()
 }
 
 fn lock_name(lock: &Held) -> String {

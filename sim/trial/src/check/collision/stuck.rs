@@ -6,10 +6,11 @@ use fencepost_product::{Act, Target};
 use fencepost_search::table::{NO_ANSWER, SIGTERM};
 use fencepost_wire::Ttl;
 use fencepost_world::SimTime;
+use fencepost_world::history::Event;
 
 use super::locks::{asked, ends_with_transaction};
 use super::mistake::{self, Cause};
-use super::rows::{Collision, event, faults, last_fault, of_job};
+use super::rows::{Collision, event, faults, killed_at, last_fault, of_job};
 use super::updates::done;
 use crate::lease::{Expiry, LONGEST_LEASE};
 use crate::log::{Exchange, Log};
@@ -149,6 +150,24 @@ impl<'l> Left<'l> {
         })
     }
 
+    /// Whether the holder waits for an answer. After a time-out, a client closes its connection.
+    fn still_waits(&self, log: &Log) -> bool {
+        let Some(call) = self.unanswered else { return false };
+        let (mut client, end) = (None, done(self.take) + self.waited);
+        !log.run.history.records().iter().take_while(|it| it.at < end).any(|record| {
+            match record.event {
+                Event::Connecting { connection, .. } if connection == call.connection => {
+                    client = Some(record.node);
+                    false
+                }
+                Event::Closed(connection) => {
+                    connection == call.connection && client == Some(record.node)
+                }
+                _ => false,
+            }
+        })
+    }
+
     /// Returns the mistake, and what the holder has done.
     fn cause(&self, log: &Log) -> (Option<Cause>, &'static str) {
         let (request, roles) = (&self.take.request, log.roles());
@@ -184,10 +203,13 @@ impl<'l> Left<'l> {
             || request.statement.is_sql()
             || expires && self.renewal.is_none();
         let (cause, what) = match (self.renewal, self.release) {
+            _ if hit == Some(SIGTERM) && killed_at(log).is_some() => {
+                (mistake::KILLED_WITH_LOCK, "still had its lock when SIGKILL came")
+            }
             _ if hit == Some(SIGTERM) => {
                 (mistake::EXIT_WITH_LOCK, "ended after SIGTERM, and left its lock behind")
             }
-            (_, None) if hit.is_none_or(|it| it == NO_ANSWER) && self.unanswered.is_some() => (
+            (_, None) if hit.is_none_or(|it| it == NO_ANSWER) && self.still_waits(log) => (
                 mistake::NO_TIMEOUT,
                 "waited for an answer without end, and kept its lock meanwhile",
             ),

@@ -13,14 +13,13 @@ use tracing::debug;
 
 use super::service::Supply;
 use super::turn::{Pair, Turn};
+use crate::bounds::GRACE;
 use crate::log::Played;
 use crate::plan::{Order, Role, Round};
 use crate::schedule::injected::COPY_RESTARTS_AFTER;
 use crate::schedule::view::{Command, ORDER, Process};
 use crate::time::OPEN;
 
-/// SIGKILL follows SIGTERM after this time. Source: Kubernetes, `terminationGracePeriodSeconds`.
-const GRACE: Duration = Duration::from_secs(30);
 /// The last rival comes this long before the end of a delay, when the least of a lease is left.
 const LAST_CALL: Duration = Duration::from_millis(50);
 

@@ -147,7 +147,12 @@ impl<'l> List<'l> {
         let first_use =
             self.steps(|it| matches!(it.role, Role::Read | Role::Write)).into_iter().take(1);
         match row.act {
-            _ if row == SIGTERM => before(self.steps(|_| true), Duration::ZERO),
+            _ if row == SIGTERM => {
+                // No signal comes between the requests of one pipeline.
+                let mut steps = self.steps(|_| true);
+                steps.dedup_by_key(|it| (it.offset, &it.server));
+                before(steps, Duration::ZERO)
+            }
             _ if row == NO_ANSWER => before(self.calls(), Duration::ZERO),
             Act::Pause => self.pauses(row, size.unwrap_or(LONGEST_LEASE)),
             Act::LateWrite if !row.then.is_empty() => {
