@@ -80,8 +80,17 @@ pub fn workload(settings: &Settings, log: &Log) -> Workload {
     let (mut workload, shared) =
         (Workload { roles: log.roles(), ..fleets(settings) }, shared_names(log));
     let is_shared = |it: &Exchange| it.request.data().iter().any(|it| shared.contains(&it.name));
-    for fleet in workload.fleets.iter_mut().filter(|it| !it.is_service) {
-        fleet.opening = turns::opening(&fleet.copies, log, &workload.roles, &is_shared);
+    for (place, fleet) in workload.fleets.clone().iter().enumerate().filter(|it| !it.1.is_service) {
+        let working_jobs = |opening| {
+            let mut tried = workload.clone();
+            tried.fleets[place].opening = Some(opening);
+            let jobs = read_jobs(log, &tried).all;
+            let count =
+                |copy| jobs.iter().filter(|it| it.copy == copy && !it.writes.is_empty()).count();
+            fleet.copies.clone().map(count).max().unwrap_or_default()
+        };
+        workload.fleets[place].opening =
+            turns::opening(&fleet.copies, log, &workload.roles, &is_shared, &working_jobs);
     }
     let ttls =
         log.traffic.exchanges.iter().flat_map(|it| &it.request.accesses).filter_map(|it| it.ttl);
@@ -432,7 +441,10 @@ fn with_work(place: usize, jobs: &Jobs, log: &Log, workload: &Workload) -> JobKi
         if is_after_work && is_alike && is_lasting && (may_refuse || !job.is_refused) {
             let idle = Idle { path: job.path.clone(), is_refused: job.is_refused };
             kind.idle.extend((!kind.idle.contains(&idle)).then_some(idle));
-            kind.sold_out.extend(last.contains_key(&job.item).then(|| job.item.clone()));
+            // A job that finds its queue empty has not looked at any stock.
+            let has_looked = !job.path.is_empty() || !job.takes.is_empty() || job.has_sent_write;
+            kind.sold_out
+                .extend((has_looked && last.contains_key(&job.item)).then(|| job.item.clone()));
         }
     }
     // A refusal is the usual end only if no job gets further.

@@ -1,5 +1,6 @@
 //! Finds where the turns of a worker's loop begin, and what starts them.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::time::Duration;
@@ -17,11 +18,13 @@ const PUNCTUAL: Duration = Duration::from_millis(20);
 
 /// Returns the shape of the request with which a turn begins. A process starts at the top of its loop, so that is the
 /// first request which comes again and again. `is_shared` says whether other copies use the data of a request.
+/// `working_jobs` says how many jobs have written data, if each begins with a shape.
 pub fn opening(
     copies: &Range<usize>,
     log: &Log,
     roles: &Roles,
     is_shared: &dyn Fn(&Exchange) -> bool,
+    working_jobs: &dyn Fn(u64) -> usize,
 ) -> Option<u64> {
     let mut commits = BTreeMap::<_, BTreeSet<_>>::new();
     for (place, commit) in log.traffic.committed() {
@@ -65,7 +68,16 @@ pub fn opening(
             || 2 * followed > places.len();
         comes_again && is_work && is_in_job && 2 * overtaken <= places.len()
     };
-    places.values().filter(can_open).map(|it| it[0]).min().map(|it| own[it].request.shape())
+    let mut all = Vec::from_iter(places.iter().filter(|it| can_open(&it.1)));
+    all.sort_by_key(|it| it.1[0]);
+    let first = *all.first()?.0;
+    // The start of a framework can look like a part of its jobs. The loop then begins where the copy waits for work.
+    let wait = |place: &usize| {
+        own.get(place + 1).map_or(log.span.closed, |it| it.sent).saturating_since(own[*place].sent)
+    };
+    all[1..].sort_by_key(|it| Reverse(it.1.iter().map(wait).max()));
+    let divides = |shape: &u64| working_jobs(*shape) * MOST_WRITES_OF_TURN >= times.len();
+    Some(all.iter().map(|it| *it.0).find(divides).unwrap_or(first))
 }
 
 /// Returns each job that follows another one of its copy, with the rest between the two.
