@@ -30,7 +30,7 @@ pub struct Attempt {
     pub moment: Moment,
     pub until: Until,
     pub pairs: Option<Pairs>,
-    /// A cut of this length follows the fault.
+    /// A cut of this length follows the fault. With a server down, it hits half of the living servers.
     #[serde(with = "format::time")]
     pub cut: Duration,
     /// The faults at the copy's next write. If the copy is killed or done, they hit the next write of any copy.
@@ -225,7 +225,14 @@ impl Attempt {
         };
         let slow = if was_slow { self.slow } else { Sum::default() };
         let more = [
-            (self.cut, "it was cut off for"),
+            (
+                self.cut,
+                if self.keeps_server_down() {
+                    "it was cut off from half of the others for"
+                } else {
+                    "it was cut off for"
+                },
+            ),
             (
                 self.stall.map(|it| it.length).unwrap_or_default(),
                 if self.is_named() { "it stopped for" } else { "it stopped after its release for" },

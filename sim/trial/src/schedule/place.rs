@@ -56,7 +56,11 @@ impl Place<'_> {
     pub fn first_faults(&self) -> Option<Placed> {
         let Attempt { row, size, moment, cut, new_rival, .. } = self.attempt;
         let mut placed = self.row(row, *size, moment.delay)?;
-        if !cut.is_zero() {
+        if !cut.is_zero() && self.attempt.keeps_server_down() {
+            let split = self.split_vote(&placed);
+            placed.experiment.faults.push(split);
+            placed.over = placed.over.max(moment.delay + *cut);
+        } else if !cut.is_zero() {
             let next = self.row(&CUT, Some(*cut), placed.over.saturating_sub(INSTANT))?;
             placed.experiment.faults.extend(next.experiment.faults);
             placed.over = next.over;
@@ -77,6 +81,18 @@ impl Place<'_> {
             placed.experiment.faults.push(fault(moment.delay, Some(comes + 2 * TICK), crash));
         }
         Some(placed)
+    }
+
+    /// Cuts the copy off from half of the living servers. Its release then frees the others first.
+    fn split_vote(&self, death: &Placed) -> Fault {
+        let is_dead = |server: &str| {
+            death.experiment.faults.iter().any(|it| it.action.nodes().contains(&server))
+        };
+        let mut living = self.baseline.facts.servers.clone();
+        living.retain(|it| !is_dead(it));
+        let other = living.split_off(living.len() / 2);
+        let groups = Groups { one: vec![self.copies[self.step.copy].clone()], other };
+        fault(self.attempt.moment.delay, Some(self.attempt.cut), Action::Partition(groups))
     }
 
     fn rivals(&self) -> impl Iterator<Item = String> {

@@ -3,7 +3,9 @@
 use std::time::Duration;
 
 use fencepost_product::{Act, Need, Row, Sizes, Target, Then};
-use fencepost_search::table::{CUT, HOLDER_KILLED, KILLED_LATE_WRITE, PAUSE, SERVER_DOWN};
+use fencepost_search::table::{
+    CUT, EVERYDAY, HOLDER_KILLED, KILLED_LATE_WRITE, PAUSE, SERVER_DOWN,
+};
 use fencepost_search::{Limits, Phase, Sum};
 use fencepost_wire::Purpose;
 
@@ -15,7 +17,7 @@ use crate::plan::{Arrival, Attempt, Baseline, SLOWER_WAY};
 /// moments, and they take turns at the others.
 pub fn attempts(rows: &[Row], limits: &Limits, baseline: &Baseline) -> Vec<Attempt> {
     if rows.iter().any(|it| it.name == SERVER_DOWN.name) {
-        return with_server_down(rows, baseline);
+        return with_server_down(rows, limits, baseline);
     }
     let variants: Vec<_> = rows
         .iter()
@@ -67,7 +69,7 @@ pub fn attempts(rows: &[Row], limits: &Limits, baseline: &Baseline) -> Vec<Attem
 
 /// Each of these attempts takes a run, and all later requests meet its dead server. So the rows share only the grant, and
 /// take turns at the other moments. A rival that starts anew stands for the requests that open a connection.
-fn with_server_down(rows: &[Row], baseline: &Baseline) -> Vec<Attempt> {
+fn with_server_down(rows: &[Row], limits: &Limits, baseline: &Baseline) -> Vec<Attempt> {
     let mut all = Vec::new();
     for (turn, row) in rows.iter().enumerate() {
         let (grants, others): (Vec<_>, Vec<_>) = moments_of(baseline, row)
@@ -77,6 +79,10 @@ fn with_server_down(rows: &[Row], baseline: &Baseline) -> Vec<Attempt> {
         if let Some(grant) = grants.first().or(others.first()).copied().map(attempt) {
             all.extend([grant.clone(), Attempt { new_rival: Some(Arrival::WhenBack), ..grant }]);
         }
+        // An even number of servers can end in a tie, and a client may then wait for the dead one.
+        let cut = limits.of(CUT.name).map_or(EVERYDAY, |it| it.min(EVERYDAY));
+        let release = others.iter().find(|it| it.is_release && !cut.is_zero());
+        all.extend(release.map(|it| Attempt { cut, ..attempt(it) }));
         all.extend(others.into_iter().skip(turn).step_by(rows.len()).map(attempt));
     }
     all
