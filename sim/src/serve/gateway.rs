@@ -72,6 +72,8 @@ struct Client {
     has_hung_up: bool,
     /// Nothing from the server reaches the client any more.
     is_silenced: bool,
+    /// The client gets a reset in the place of its next answer.
+    loses_answer: bool,
     is_open: bool,
     /// The client has closed its half of the connection.
     has_ended: bool,
@@ -132,6 +134,7 @@ impl Gateway {
             asked_at: Mono::default(),
             has_hung_up: false,
             is_silenced: false,
+            loses_answer: false,
             is_open: false,
             has_ended: false,
             in_flight_bytes: 0,
@@ -275,6 +278,13 @@ impl Gateway {
         self.clients.entry(id).and_modify(|it| it.is_silenced = true);
     }
 
+    /// Resets one connection when its next answer arrives.
+    pub fn reset_at_answer(&mut self, connection: ConnectionId) {
+        if let Some(id) = self.by_connection.get(&connection) {
+            self.clients.entry(*id).and_modify(|it| it.loses_answer = true);
+        }
+    }
+
     /// Resets all connections of a node whose process has died.
     pub fn reset_all(&mut self, node: NodeId) {
         for (id, client) in self.clients.iter_mut().filter(|(_, client)| client.node == node) {
@@ -372,7 +382,10 @@ impl Gateway {
             Input::Message { message, .. } => {
                 client.unanswered = client.unanswered.saturating_sub(1);
                 let is_too_slow = client.output.rest().len() > OUTPUT_BYTES;
-                if is_too_slow || client.codec.encode(message, &mut client.output.bytes).is_err() {
+                if is_too_slow
+                    || client.loses_answer
+                    || client.codec.encode(message, &mut client.output.bytes).is_err()
+                {
                     client.status = Status::Reset;
                     self.close(connection, context);
                 }

@@ -27,7 +27,9 @@ def story(report):
 
 def compare(report_of, pool, write):
     """Returns whether a report differs from its snapshot."""
-    reports = pool.map(report_of, map(simplest, FLAWS))
+    reports = list(pool.map(report_of, map(simplest, FLAWS)))
+    wrong = [report for flaw, report in zip(FLAWS.values(), reports) if flaw.cure not in " ".join(report.split())]
+    assert not wrong, "These reports lack the fix of their flaw:\n" + "\n".join(wrong)
     text = "\n".join(f"===== {name}\n{story(it)}" for name, it in zip(FLAWS, reports))
     if write:
         FILE.write_text(text)

@@ -78,6 +78,10 @@ impl Harness<'_> {
                 self.copies.processes[copy].terminate();
                 tell(copy, "gets", "SIGTERM".to_owned());
             }
+            (&Command::ResetAtAnswer(copy, connection), _) => {
+                self.links.gateway.borrow_mut().reset_at_answer(connection);
+                tell(copy, "gets", "a reset of one connection".to_owned());
+            }
             (Command::Silence(id), _) => {
                 let client: Option<ClientId> =
                     self.stepping.unsent_ids.iter().find(|it| it.1 == id).map(|it| *it.0);

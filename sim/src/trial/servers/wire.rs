@@ -136,7 +136,9 @@ impl Wire {
         for mut operation in bytes.chunks(PIECE).flat_map(|it| self.decoder.from_client(it)) {
             if let Operation::Request(request) = &mut operation {
                 batch.add(&request.statement);
-                if self.hidden_writes.contains(&request.statement) {
+                // PostgreSQL logs the lock of a row as it logs a write.
+                let locks_rows = request.accesses.iter().any(|it| it.locks_rows);
+                if self.hidden_writes.contains(&request.statement) && !locks_rows {
                     request.statement.purpose = Purpose::Write;
                 }
             }

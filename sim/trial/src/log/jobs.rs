@@ -47,7 +47,7 @@ pub struct Job {
     /// Once all writes of a kind of job have taken effect: that kind, and the time.
     pub work: Option<(usize, SimTime)>,
     /// The locks that it has got and not released.
-    locks: usize,
+    pub locks: usize,
 }
 
 #[derive(Clone, Debug, Default)]

@@ -110,13 +110,13 @@ impl Played {
 
     /// Returns the last job on the item, if each one since the fault was refused.
     pub fn still_refused<'j>(&self, jobs: &'j Jobs, kind: &JobKind) -> Option<&'j Job> {
-        let later = jobs.all[self.first_job..]
+        let mut later = jobs.all[self.first_job..]
             .iter()
             .filter(|it| it.item.is_some() && it.item == self.item && Some(it.began) > self.healed);
         later
             .clone()
             .all(|it| it.is_refused && !has_found_nothing(it, kind))
-            .then(|| later.last())?
+            .then(|| later.next_back())?
     }
 
     /// Whether a rival has come for the same data in time, while work was left. Only then does the round count.

@@ -156,6 +156,9 @@ impl Round {
             _ if self.order == Order::Abreast => {
                 format!("Copy {copy} sent each request at the same time as another copy.")
             }
+            _ if self.resets_one_connection() => {
+                format!("One connection of copy {copy} was reset {place}.")
+            }
             row if row == SIGTERM => format!("Copy {copy} got SIGTERM {place}."),
             row if row == NO_ANSWER => format!("Copy {copy} got no answer to `{request}`."),
             Row { act: Act::SlowMessage, .. } => {
@@ -168,5 +171,10 @@ impl Round {
             (_, true) => fault + " Only one piece was left.",
             _ => fault,
         }
+    }
+
+    /// Whether a waiter loses only the connection of its request. It can then go on to the data, also on the same server.
+    pub fn resets_one_connection(&self) -> bool {
+        self.row.act == Act::Reset && self.hits_waiter.is_some() && self.phase == Phase::Coming
     }
 }

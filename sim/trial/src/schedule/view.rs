@@ -148,6 +148,8 @@ pub enum Command {
     Terminate(usize),
     /// Drops all further answers on the connection of this unsent request.
     Silence(u64),
+    /// Resets one connection of a copy in the place of its next answer.
+    ResetAtAnswer(usize, fencepost_core::machine::ConnectionId),
     /// Gives the request of the load at this place to its copy. An earlier answer is dropped.
     Forward(usize),
     /// Gives its answer to the load.

@@ -104,13 +104,21 @@ impl<'l> Left<'l> {
             Vec::from_iter(log.traffic.exchanges.iter().filter(|it| it.sent <= until)),
         );
         let is_granted = |it: &Exchange| it.is_granted() && it.is_answered;
+        let is_of_other_job = |take: &Exchange, ask: &Exchange| {
+            ask.copy != take.copy
+                || log
+                    .traffic
+                    .calls
+                    .iter()
+                    .any(|it| it.copy == ask.copy && take.sent < it.at && it.at <= ask.sent)
+        };
         let (mut grants, mut longest) =
             (std::collections::BTreeMap::new(), None::<(Duration, &Exchange, &Exchange)>);
         for (name, ask) in all.iter().filter_map(|it| Some((asked(it, Role::Take, &roles)?, *it))) {
             let take: Option<&Exchange> = grants.get(&(name.clone(), &ask.server)).copied();
             match take.filter(|_| !is_granted(ask)) {
                 None => grants.extend(is_granted(ask).then_some(((name, &ask.server), ask))),
-                Some(take) if ask.copy != take.copy && ask.done.is_some() => {
+                Some(take) if is_of_other_job(take, ask) && ask.done.is_some() => {
                     let waited = if ask.is_answered { done(ask) } else { until }
                         .saturating_since(done(take));
                     longest = longest.filter(|it| it.0 >= waited).or(Some((waited, take, ask)));

@@ -92,6 +92,7 @@ pub fn find_hit(
             server: unsent.server.clone(),
             request: step.request.clone(),
             unsent: Some(unsent.id),
+            connection: None,
             job,
         });
     }
@@ -111,6 +112,7 @@ pub fn find_hit(
             server: exchange.server.clone(),
             request: step.request.clone(),
             unsent: None,
+            connection: Some(exchange.connection),
             job: turn.jobs().current(copy),
         })
     })

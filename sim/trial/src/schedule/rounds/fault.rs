@@ -3,6 +3,7 @@
 use std::collections::VecDeque;
 use std::time::Duration;
 
+use fencepost_core::machine::ConnectionId;
 use fencepost_faults::{Action, Groups};
 use fencepost_product::{Act, Target};
 use fencepost_search::table::{EVERYDAY, NO_ANSWER, SIGTERM};
@@ -14,7 +15,7 @@ use tracing::debug;
 use super::service::Supply;
 use super::turn::{Pair, Turn};
 use crate::bounds::GRACE;
-use crate::log::Played;
+use crate::log::{Job, Played};
 use crate::plan::{Order, Role, Round};
 use crate::schedule::injected::COPY_RESTARTS_AFTER;
 use crate::schedule::view::{Command, ORDER, Process};
@@ -51,6 +52,8 @@ pub struct Hit {
     pub request: String,
     /// Its id, if it is still unsent.
     pub unsent: Option<u64>,
+    /// Its connection, if it is sent.
+    pub connection: Option<ConnectionId>,
     /// The place of its job, unless the job begins with it.
     pub job: Option<usize>,
 }
@@ -189,6 +192,11 @@ impl Faults {
                     Action::Delay { groups: apart(servers), by: round.size },
                 ))
             }
+            Part::Reset if round.resets_one_connection() => {
+                if let Some(connection) = self.hit.connection {
+                    turn.commands.push(Command::ResetAtAnswer(*copy, connection));
+                }
+            }
             Part::Reset => {
                 _ = begin(
                     None,
@@ -246,8 +254,15 @@ impl Faults {
         let (kind, copy) = (turn.kind(round), self.hit.copy);
         let worked = turn.jobs().worked.iter().rev().map(|it| &turn.jobs().all[*it]);
         let mut since_fault = worked.take_while(|it| it.work.is_some_and(|it| it.1 > played.began));
+        // A job that has yet to ask for its lock would be refused before the rival's release.
+        let has_asked = played.job.is_some_and(|it| turn.jobs().all[it].first_take.is_some());
+        let is_in_way = |rival: &Job| {
+            !has_asked && rival.locks > 0 && !rival.is_over && turn.now <= rival.last + kind.length
+        };
         let has_rival_worked = since_fault.any(|it| {
-            it.copy != copy && (played.may_be_on_item(it) || round.rival > 0 && it.call.is_some())
+            it.copy != copy
+                && !is_in_way(it)
+                && (played.may_be_on_item(it) || round.rival > 0 && it.call.is_some())
         });
         let is_rival_in_middle = turn.next.iter().any(|it| {
             it.unsent.copy != copy

@@ -298,7 +298,10 @@ impl<'l> List<'l> {
 
     /// A request without a lasting effect may as well be lost as its answer.
     fn resets(&self, row: Row) -> Vec<Round> {
-        let requests = self.at(row, Duration::ZERO, Phase::Sent, self.steps(|it| !it.is_of_shop));
+        // The release comes first. After an earlier reset, a release that fails in the client would look skipped.
+        let mut steps = self.steps(|it| !it.is_of_shop);
+        steps.sort_by_key(|it| it.role != Role::Release);
+        let requests = self.at(row, Duration::ZERO, Phase::Sent, steps);
         let answers = self.at(
             row,
             Duration::ZERO,
