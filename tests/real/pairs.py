@@ -30,7 +30,10 @@ MISTAKES = {
     "background-write": "release-before-commit",
     "read-before-lock": "read-before-lock",
     "wrong-id": "different-locks",
-    "fail-open": "no-lock",
+    "no-expiry": "no-expiry",
+    "ignored-acquire": "failed-acquire",
+    "fail-open": "failed-acquire",
+    "forgotten-release": "skipped-release",
 }
 SMALL_CLIENT = ["env", "MINIMAL_REDIS=1", sys.executable, "-S"]
 
