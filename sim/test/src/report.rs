@@ -15,7 +15,10 @@ pub struct Failure {
 impl Failure {
     /// Returns the two requests that have collided, the fault and the level. The text has no path, so it fits a snapshot.
     pub fn story(&self) -> String {
-        let cause = self.report.lines().take_while(|it| !it.starts_with(LEVEL));
+        // The output of `verify` can have paths, and counts that differ in a saved plan.
+        let parts = self.report.split("\n\n").filter(|it| !it.starts_with("verify "));
+        let text = Vec::from_iter(parts).join("\n\n");
+        let cause = text.lines().take_while(|it| !it.starts_with(LEVEL));
         let level = self.report.lines().find(|it| it.starts_with(LEVEL));
         Vec::from_iter(cause.chain(level)).join("\n")
     }
