@@ -121,12 +121,19 @@ impl Supervisor {
             libc::SYS_sched_yield => thread.yields = thread.yields.saturating_add(1),
             _ => (thread.reads, thread.yields) = (0, 0),
         }
+        // A database reads the clock for each row, and MariaDB spins on it at its start. Each read moves the server's own
+        // clock already. So one short delay ends each series, and the next reads need no stop.
+        let of_reads = match doublings_after(thread.reads) {
+            Some(_) if is_work && program.is_server => {
+                thread.reads = 0;
+                Some(0)
+            }
+            other => other,
+        };
         let doublings = [
             (number == libc::SYS_sched_yield).then(|| i64::from(thread.yields / 8)),
             ends_batch.then_some(DOUBLINGS),
-            // A database reads the clock for each row.
-            doublings_after(thread.reads)
-                .map(|it| if is_work && program.is_server { 0 } else { it }),
+            of_reads,
             (self.now < program.stalled_until && !on_file).then_some(STALLED_DOUBLINGS),
             (program.effort > FREE_EFFORT).then(|| (program.effort - FREE_EFFORT) / DOUBLING),
         ];
