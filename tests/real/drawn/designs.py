@@ -10,6 +10,7 @@ GATES = {
     "fencing": "--faults pause,late-write --accept overlaps",
     "deploy": "--faults sigterm",
     "hang": "--faults no-answer",
+    "outage": "--faults server-down",
 }
 CHOICES = {
     "form": ["service", "service", "worker", "consumer", "cron", "leader"],
@@ -55,6 +56,7 @@ class Design:
             self.gate != "fencing" or self.lock in (*LEASES, "zookeeper"),
             self.gate != "deploy" or self.locks("lease", "watchdog"),
             self.gate != "hang" or self.locks("watchdog"),
+            self.gate != "outage" or self.locks("redlock"),
         ]
         return all(rules)
 
@@ -123,6 +125,8 @@ FLAWS = {
     "release-at-sigterm": Flaw("release-before-commit", "let the job finish", lambda it: it.form != "cron" or it.loser == "waits", gate="deploy"),
     "exit-at-sigterm": Flaw("skipped-release", "before the exit", lambda it: it.form != "cron", STUCK, "deploy"),
     "no-timeout": Flaw("no-timeout", "a time-out", Design.returns, STUCK, "hang"),
+    "error-ends-vote": Flaw("needs-all-servers", "one missing vote", Design.returns, STUCK, "outage"),
+    "vote-without-timeout": Flaw("needs-all-servers", "a short time-out", Design.returns, STUCK, "outage"),
 }
 
 

@@ -11,6 +11,7 @@ use fencepost_world::history::RecordId;
 use fencepost_world::judge::{Violation, ViolationKind};
 
 use super::findings::Part;
+use crate::bounds::LEAST_STUCK;
 use crate::lease::LONGEST_LEASE;
 use crate::log::{Job, Log, Played};
 use crate::plan::{Role, Rounds};
@@ -62,16 +63,22 @@ pub fn probed(settings: &Settings, log: &Log, rounds: &Rounds, played: &Played) 
         {
             return stuck("no job did", job.last);
         }
-        // A copy that ends in good order need not leave its lock to the lease.
         let later = jobs.all.iter().enumerate().skip(played.first_job);
         let first = later
             .filter(|it| played.is_served_by(*it, kind))
             .map(|it| it.1.work.map_or(it.1.last, |it| it.1))
             .min();
-        let due = settings
-            .max_wait
-            .filter(|_| round.row == SIGTERM)
-            .map(|it| healed + it + fleet.period + kind.length);
+        let turn = fleet.period + kind.length;
+        let due = match settings.max_wait {
+            // A copy that ends in good order need not leave its lock to the lease.
+            Some(most) if round.row == SIGTERM => Some(healed + most + turn),
+            // Without a time-out of its own, each request waits for minutes until TCP gives up the server.
+            most if round.keeps_server_down() => {
+                let lease = rounds.workload.shortest_ttl.unwrap_or_default();
+                Some(healed + most.unwrap_or_default().max(LEAST_STUCK) + lease + 3 * turn)
+            }
+            _ => None,
+        };
         return first
             .filter(|it| due.is_some_and(|due| *it > due))
             .map_or(Probed::Recovered, |it| stuck("no job did", it));

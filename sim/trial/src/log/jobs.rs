@@ -224,10 +224,7 @@ impl Jobs {
         let (request, role) = (&exchange.request, workload.roles.of(&exchange.request));
         job.last = job.last.max(exchange.done.unwrap_or_default());
         if role == Role::Take && exchange.is_granted() {
-            let ends_with_transaction = request.statement.is_sql()
-                && !request.may_write()
-                && !request.statement.is_of_session_lock;
-            job.locks += usize::from(!ends_with_transaction);
+            job.locks += usize::from(!exchange.ends_with_transaction());
             job.is_refused = false;
             job.path.insert(request.shape());
         } else if role == Role::Read && exchange.has_succeeded() {

@@ -16,6 +16,9 @@ use crate::plan::{Role, Roles};
 /// The usual values of a free lock in a row.
 const EMPTY: [&str; 4] = ["", "NULL", "0", "false"];
 
+/// Without `NX`, these commands of Redis always succeed.
+const PLAIN_SETS: [&str; 4] = ["set", "setex", "psetex", "mset"];
+
 /// The writes of one copy to one key, or to one column of a table. Each has its shape.
 type Sequence<'l> = Vec<(u64, &'l Exchange)>;
 
@@ -36,7 +39,7 @@ impl Log {
         let (effective, verified) =
             (shapes(&Exchange::has_written), shapes(&|it| self.is_verified(it)));
         let mut roles = BTreeMap::new();
-        for sequence in sequences(&writes) {
+        for sequence in sequences(&writes).into_iter().filter(|it| self.can_be_refused(it[0].1)) {
             for (shape, role) in undone(&sequence, &verified) {
                 roles.entry(shape).or_insert(role);
             }
@@ -69,6 +72,20 @@ impl Log {
             *known = role.max(*known);
         }
         Roles { by_shape: roles, by_place }
+    }
+
+    /// Whether a write can tell its copy that another one was first: by its answer, or by a look just before it.
+    /// A cache is set and deleted too, but its value is loaded between the look and the write.
+    fn can_be_refused(&self, write: &Exchange) -> bool {
+        let Some(access) = written(write) else { return false };
+        let command = write.request.statement.name.to_lowercase();
+        let says_only_ok = write.reply.as_ref().is_some_and(|it| it.rows == [["OK"]]);
+        if access.is_insert || !PLAIN_SETS.contains(&&*command) || !says_only_ok {
+            return true;
+        }
+        let before =
+            self.traffic.exchanges.iter().rfind(|it| it.copy == write.copy && it.sent < write.sent);
+        before.is_some_and(|it| it.request.accesses.iter().any(|it| it.place == access.place))
     }
 
     /// Whether `--verify` names the table or the key of a write.

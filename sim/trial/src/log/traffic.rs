@@ -64,6 +64,12 @@ impl Exchange {
         self.request.accesses.iter().any(|it| it.locks_rows)
     }
 
+    /// Whether the lock that it asks for ends with its transaction, and so has no release.
+    pub fn ends_with_transaction(&self) -> bool {
+        let statement = &self.request.statement;
+        statement.is_sql() && !self.request.may_write() && !statement.is_of_session_lock
+    }
+
     /// Whether the client has to load its script, and to send the request again.
     pub fn lacks_script(&self) -> bool {
         self.reply

@@ -30,9 +30,12 @@ pub struct Attempt {
     pub moment: Moment,
     pub until: Until,
     pub pairs: Option<Pairs>,
-    /// A cut of this length follows the fault. With a server down, it hits half of the living servers.
+    /// A cut of this length follows the fault.
     #[serde(with = "format::time")]
     pub cut: Duration,
+    /// With a server down, the copy is cut off from half of the living ones for this long. A vote can then end in a tie.
+    #[serde(default, skip_serializing_if = "format::is_default", with = "format::time")]
+    pub split_vote: Duration,
     /// The faults at the copy's next write. If the copy is killed or done, they hit the next write of any copy.
     #[serde(with = "format::SumKeys")]
     pub slow: Sum,
@@ -130,6 +133,7 @@ impl Attempt {
             until: Until::Size,
             pairs: None,
             cut: Duration::ZERO,
+            split_vote: Duration::ZERO,
             slow: Sum::default(),
             stall: None,
             new_rival: None,
@@ -225,14 +229,8 @@ impl Attempt {
         };
         let slow = if was_slow { self.slow } else { Sum::default() };
         let more = [
-            (
-                self.cut,
-                if self.keeps_server_down() {
-                    "it was cut off from half of the others for"
-                } else {
-                    "it was cut off for"
-                },
-            ),
+            (self.cut, "it was cut off for"),
+            (self.split_vote, "it was cut off from half of the others for"),
             (
                 self.stall.map(|it| it.length).unwrap_or_default(),
                 if self.is_named() { "it stopped for" } else { "it stopped after its release for" },

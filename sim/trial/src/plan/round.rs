@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use fencepost_product::{Act, Row, Then};
-use fencepost_search::table::{NO_ANSWER, SIGTERM};
+use fencepost_search::table::{NO_ANSWER, SERVER_DOWN, SIGTERM};
 use fencepost_search::{Phase, Sum};
 use serde::{Deserialize, Serialize};
 
@@ -72,6 +72,9 @@ pub struct Round {
     pub then: Sum,
     #[serde(default, skip_serializing_if = "is_default", with = "format::time")]
     pub then_cut: Duration,
+    /// See [`Attempt::split_vote`].
+    #[serde(default, skip_serializing_if = "is_default", with = "format::time")]
+    pub split_vote: Duration,
 }
 
 /// How far the rival gets before the job goes on.
@@ -110,11 +113,22 @@ impl Round {
             is_alone: false,
             then: Sum::default(),
             then_cut: Duration::ZERO,
+            split_vote: Duration::ZERO,
         }
     }
 
+    /// Whether the fault does this to the job's copy, and not to a server.
+    pub fn hits_copy_with(&self, act: Act) -> bool {
+        self.row.act == act && !self.keeps_server_down()
+    }
+
+    pub fn keeps_server_down(&self) -> bool {
+        self.row.name == SERVER_DOWN.name
+    }
+
     pub fn ends_copy(&self) -> bool {
-        matches!(self.row.act, Act::Kill | Act::PowerLoss)
+        self.hits_copy_with(Act::Kill)
+            || self.hits_copy_with(Act::PowerLoss)
             || self.row.then.contains(&Then::ClientKilled)
             || self.row == SIGTERM
     }
@@ -141,6 +155,7 @@ impl Round {
         Attempt {
             slow: self.then,
             cut: self.then_cut,
+            split_vote: self.split_vote,
             ..Attempt::new(&self.row, Some(self.size), &moment)
         }
     }

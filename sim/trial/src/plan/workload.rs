@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::time::Duration;
 
+use fencepost_product::Target;
 use fencepost_wire::{Purpose, Request};
 use serde::{Deserialize, Serialize};
 
@@ -177,6 +178,24 @@ impl Roles {
 }
 
 impl Workload {
+    /// Returns the server that stays down for the first or a later place in the clients' list. It has only locks, since
+    /// no program can work without its data.
+    pub fn server_to_stop<'s>(&self, target: Target, servers: &'s [String]) -> Option<&'s String> {
+        let has_only_locks = |server: &&String| {
+            let steps = || self.kinds.iter().flat_map(|it| &it.steps);
+            let is_data =
+                |step: &&JobStep| matches!(step.role, Role::Read | Role::SideWrite | Role::Write);
+            let goes_elsewhere_too = |own: &JobStep| {
+                steps().any(|it| it.server != own.server && it.id.shape == own.id.shape)
+            };
+            steps().filter(|it| it.server == **server).filter(is_data).all(goes_elsewhere_too)
+        };
+        match target {
+            Target::Master => servers.first().filter(has_only_locks),
+            _ => servers.iter().skip(1).find(has_only_locks),
+        }
+    }
+
     pub fn fleet_of(&self, copy: usize) -> usize {
         self.fleets.iter().position(|it| it.copies.contains(&copy)).unwrap_or_default()
     }

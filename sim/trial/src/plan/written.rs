@@ -33,6 +33,8 @@ pub struct WrittenFault {
     moment: Option<WrittenMoment>,
     #[serde(default, skip_serializing_if = "is_default", with = "format::time")]
     then_cut: Duration,
+    #[serde(default, skip_serializing_if = "is_default", with = "format::time")]
+    split_vote: Duration,
     #[serde(default, skip_serializing_if = "is_default", with = "format::SumKeys")]
     at_next_write: Sum,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -131,6 +133,7 @@ impl WrittenFault {
             until: Some(attempt.until).filter(|it| *it != Until::Size),
             moment: Some(WrittenMoment::of(attempt)),
             then_cut: attempt.cut,
+            split_vote: attempt.split_vote,
             at_next_write: attempt.slow,
             stall: attempt.stall,
             pairs: attempt.pairs,
@@ -155,7 +158,7 @@ impl WrittenFault {
         else {
             return false;
         };
-        self.then_cut.is_zero() && is_default(&self.at_next_write)
+        self.then_cut.is_zero() && self.split_vote.is_zero() && is_default(&self.at_next_write)
     }
 
     pub fn named(&self) -> Result<Named, String> {
@@ -172,6 +175,7 @@ impl WrittenFault {
         let attempt = Attempt {
             until: self.until.unwrap_or(Until::Size),
             cut: self.then_cut,
+            split_vote: self.split_vote,
             slow: self.at_next_write,
             stall: self.stall,
             pairs: self.pairs,

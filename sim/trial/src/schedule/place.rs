@@ -54,12 +54,12 @@ impl Place<'_> {
 
     /// Returns the faults with which the attempt begins. `None` if it has no target.
     pub fn first_faults(&self) -> Option<Placed> {
-        let Attempt { row, size, moment, cut, new_rival, .. } = self.attempt;
+        let Attempt { row, size, moment, cut, split_vote, new_rival, .. } = self.attempt;
         let mut placed = self.row(row, *size, moment.delay)?;
-        if !cut.is_zero() && self.attempt.keeps_server_down() {
+        if !split_vote.is_zero() {
             let split = self.split_vote(&placed);
             placed.experiment.faults.push(split);
-            placed.over = placed.over.max(moment.delay + *cut);
+            placed.over = placed.over.max(moment.delay + *split_vote);
         } else if !cut.is_zero() {
             let next = self.row(&CUT, Some(*cut), placed.over.saturating_sub(INSTANT))?;
             placed.experiment.faults.extend(next.experiment.faults);
@@ -92,7 +92,7 @@ impl Place<'_> {
         living.retain(|it| !is_dead(it));
         let other = living.split_off(living.len() / 2);
         let groups = Groups { one: vec![self.copies[self.step.copy].clone()], other };
-        fault(self.attempt.moment.delay, Some(self.attempt.cut), Action::Partition(groups))
+        fault(self.attempt.moment.delay, Some(self.attempt.split_vote), Action::Partition(groups))
     }
 
     fn rivals(&self) -> impl Iterator<Item = String> {

@@ -186,9 +186,10 @@ impl<'p> Scheduler<'p> {
         Some(&self.active.as_ref()?.made)
     }
 
-    /// Whether the case `server-down` has begun. It is the last attempt of its run.
+    /// Whether a server without power belongs to the case `server-down`. Rounds have no other outage.
     pub fn keeps_server_down(&self) -> bool {
-        self.current().or(self.made.last()).is_some_and(|it| it.attempt.keeps_server_down())
+        self.waits().is_some()
+            || self.current().or(self.made.last()).is_some_and(|it| it.attempt.keeps_server_down())
     }
 
     /// Returns when a fault begins or ends if no event comes before.

@@ -82,7 +82,7 @@ fn with_server_down(rows: &[Row], limits: &Limits, baseline: &Baseline) -> Vec<A
         // An even number of servers can end in a tie, and a client may then wait for the dead one.
         let cut = limits.of(CUT.name).map_or(EVERYDAY, |it| it.min(EVERYDAY));
         let release = others.iter().find(|it| it.is_release && !cut.is_zero());
-        all.extend(release.map(|it| Attempt { cut, ..attempt(it) }));
+        all.extend(release.map(|it| Attempt { split_vote: cut, ..attempt(it) }));
         all.extend(others.into_iter().skip(turn).step_by(rows.len()).map(attempt));
     }
     all

@@ -13,6 +13,7 @@ REQUESTS_OF_COPY = 40
 LEASE_MS = 500 if FLAW == "short-lease" else 120_000 if GATE == "deploy" else 10_000
 HAS_TOKEN = GATE == "fencing" and FLAW != "no-token"
 TIMEOUT = 5 if GATE == "hang" and FLAW != "no-timeout" else None
+LOCK_TIMEOUT = None if FLAW == "vote-without-timeout" else 0.1 if GATE == "outage" else 5
 
 
 def items_of(turn):

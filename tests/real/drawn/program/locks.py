@@ -6,12 +6,12 @@ import time
 from contextlib import suppress
 
 from clients import ZooKeeper, redis_servers
-from design import FLAW, FORM, LEASE_MS, LOCK, LOSER, STORE
+from design import FLAW, FORM, LEASE_MS, LOCK, LOCK_TIMEOUT, LOSER, STORE
 from stores import store
 
 IF_MINE = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call({}) end return 0"
 FREE, RENEW = IF_MINE.format("'del', KEYS[1]"), IF_MINE.format("'pexpire', KEYS[1], ARGV[2]")
-servers = [] if LOCK == "zookeeper" else redis_servers(5)
+servers = [] if LOCK == "zookeeper" else redis_servers(LOCK_TIMEOUT)
 
 
 class Lock:
@@ -72,8 +72,11 @@ class RedLock(Lock):
     def votes(self, *command):
         count = 0
         for redis in servers:
-            with suppress(OSError):
+            try:
                 count += bool(redis(*command))
+            except OSError:
+                if FLAW == "error-ends-vote":
+                    raise
         return count
 
     def take(self):

@@ -30,7 +30,7 @@ pub fn locks(settings: &Settings, log: &Log) -> Vec<Held> {
         else {
             continue;
         };
-        let ends = |it: &&Exchange| match ends_with_transaction(taking) {
+        let ends = |it: &&Exchange| match taking.ends_with_transaction() {
             true => {
                 it.connection == taking.connection
                     && it.reply.as_ref().is_none_or(|it| !it.is_in_transaction)
@@ -45,24 +45,19 @@ pub fn locks(settings: &Settings, log: &Log) -> Vec<Held> {
         };
         // Outside of a transaction, the lock of a transaction ends with its own statement.
         let end =
-            exchanges[place + usize::from(!ends_with_transaction(taking))..].iter().find(ends);
+            exchanges[place + usize::from(!taking.ends_with_transaction())..].iter().find(ends);
         all.push(Held {
             copy: taking.copy,
             from: done(taking),
             until: end.map_or(log.run.history.end(), done),
             is_released: end.is_some_and(|it| {
-                roles.of(&it.request) != Role::Take || ends_with_transaction(taking)
+                roles.of(&it.request) != Role::Take || taking.ends_with_transaction()
             }),
             name,
             is_of_rows,
         });
     }
     all
-}
-
-pub fn ends_with_transaction(taking: &Exchange) -> bool {
-    let request = &taking.request;
-    request.statement.is_sql() && !request.may_write() && !request.statement.is_of_session_lock
 }
 
 /// Returns the lock under which an update has run. Of several, it is one that `other` has too.

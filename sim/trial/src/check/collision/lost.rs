@@ -7,9 +7,7 @@ use std::time::Duration;
 use fencepost_faults::FaultKind;
 use fencepost_search::table::{EVERYDAY, SIGTERM};
 
-use super::locks::{
-    Held, asked, ends_with_transaction, lock_of, may_have_unseen_lock, second_hold,
-};
+use super::locks::{Held, asked, lock_of, may_have_unseen_lock, second_hold};
 use super::mistake::{self, Cause};
 use super::rows::last_fault;
 use super::updates::{Pair, Update, done};
@@ -129,7 +127,7 @@ impl<'l> Case<'l> {
     fn autocommit(&self, update: Update<'l>) -> Option<Blame<'l>> {
         let take =
             self.job(update).into_iter().rfind(|it| self.roles.of(&it.request) == Role::Take)?;
-        let has_ended = ends_with_transaction(take)
+        let has_ended = take.ends_with_transaction()
             && take.is_granted()
             && take.reply.as_ref().is_some_and(|it| !it.is_in_transaction);
         has_ended.then(|| Blame { cause: mistake::AUTOCOMMIT, update, shown: vec![take] })

@@ -23,6 +23,7 @@ pub enum Mistake {
     SkippedRelease,
     EndlessRenewal,
     NoTimeout,
+    NeedsAllServers,
 }
 
 /// A mistake, and the fix that fits the program.
@@ -122,3 +123,7 @@ pub const NO_TIMEOUT: Cause =
     cause(Mistake::NoTimeout, "give each call under the lock a time-out in the client");
 pub const OPEN_TRANSACTION: Cause =
     cause(Mistake::SkippedRelease, "commit or roll back on every path, as in `finally`");
+pub const NEEDS_ALL_SERVERS: Cause = cause(
+    Mistake::NeedsAllServers,
+    "give each server a short time-out, and count an error or a time-out as one missing vote",
+);

@@ -172,7 +172,9 @@ pub fn short_read(read: &Exchange, column: Option<&str>) -> String {
     let is_long = request.text.len() > if column.is_some() { LONG } else { 2 * LONG };
     match request.accesses.first().filter(|_| request.statement.is_sql() && is_long) {
         Some(access) => {
-            format!("SELECT {} FROM {}{}", column.unwrap_or("…"), access.place, filter(access))
+            let mut tables = Vec::from_iter(request.accesses.iter().map(|it| it.place.as_str()));
+            tables.dedup();
+            format!("SELECT {} FROM {}{}", column.unwrap_or("…"), tables.join(", "), filter(access))
         }
         None => request.text.clone(),
     }

@@ -3,14 +3,14 @@
 use std::time::Duration;
 
 use fencepost_product::{Act, Target};
-use fencepost_search::table::{NO_ANSWER, SIGTERM};
+use fencepost_search::table::{NO_ANSWER, SERVER_DOWN, SIGTERM};
 use fencepost_wire::Ttl;
 use fencepost_world::SimTime;
 use fencepost_world::history::Event;
 
-use super::locks::{asked, ends_with_transaction};
+use super::locks::asked;
 use super::mistake::{self, Cause};
-use super::rows::{Collision, event, faults, killed_at, last_fault, of_job};
+use super::rows::{Collision, MOST_SHOWN, event, faults, killed_at, last_fault, of_job};
 use super::updates::done;
 use crate::lease::{Expiry, LONGEST_LEASE};
 use crate::log::{Exchange, Log};
@@ -35,6 +35,9 @@ struct Left<'l> {
 impl Collision {
     /// `until` is the time at which the lock counted as stuck.
     pub fn of_stuck_lock(until: SimTime, settings: &Settings, log: &Log) -> Option<Self> {
+        if last_fault(log).is_some_and(|it| it.row.name == SERVER_DOWN.name) {
+            return of_dead_server(until, settings, log);
+        }
         let Some(left) = Left::find(until, log) else { return of_probe(settings, log) };
         let (Left { take, refused, .. }, (cause, what)) = (&left, left.cause(log));
         let mut own = Vec::from_iter(
@@ -66,6 +69,31 @@ impl Collision {
             log,
         ))
     }
+}
+
+/// Returns the first requests of two copies after the death of a server, each with its server.
+fn of_dead_server(until: SimTime, settings: &Settings, log: &Log) -> Option<Collision> {
+    let (played, target) = (log.rounds.played.last()?, last_fault(log)?.row.target);
+    let servers = &settings.servers.facts.servers;
+    let dead = log.plan.rounds()?.workload.server_to_stop(target, servers)?;
+    let side = |copy: &usize| {
+        let later =
+            log.traffic.exchanges.iter().filter(|it| it.copy == *copy && it.sent >= played.began);
+        let own = later.filter(|it| servers.contains(&it.server) && !it.request.is_of_connection());
+        // A copy may fail at its connection, and send nothing.
+        let first = own
+            .clone()
+            .next()
+            .or_else(|| log.traffic.exchanges.iter().rfind(|it| it.copy == *copy))?;
+        let row = |it: &Exchange| (it.sent, format!("{}: {}", it.server, event(it).1));
+        Some((first, Vec::from_iter(own.take(MOST_SHOWN).filter(|it| it.sent < until).map(row))))
+    };
+    let mut sides = Vec::from_iter(played.probed.iter().take(2).filter_map(side));
+    sides.first_mut()?.1.insert(0, (played.began, format!("({dead} goes down)")));
+    let waited = size_in_words(until.saturating_since(played.healed?));
+    sides.last_mut()?.1.push((until, format!("(no work for {waited})")));
+    let summary = "The work stopped with one server down, although a majority was up.".to_owned();
+    Some(Collision::of_sides(summary, Some(mistake::NEEDS_ALL_SERVERS), sides, log))
 }
 
 /// Returns the job of the last round and one of its probe, if no request for a lock shows.
@@ -238,7 +266,7 @@ impl<'l> Left<'l> {
                 mistake::SILENT_SESSION,
                 "went silent, and the server kept its session with the lock",
             ),
-            (_, None) if ends_with_transaction(self.take) => {
+            (_, None) if self.take.ends_with_transaction() => {
                 (mistake::OPEN_TRANSACTION, "left its transaction open, and so kept its lock")
             }
             (_, None) if !is_dead && releases_usually => {

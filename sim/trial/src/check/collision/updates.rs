@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use fencepost_wire::Access;
 use fencepost_world::SimTime;
 
+use super::rows::value;
 use crate::log::{Exchange, Log};
 use crate::plan::Role;
 
@@ -56,7 +57,14 @@ impl Update<'_> {
 
     /// Whether it sets a value that the program has computed. The server computes `n = n - 1` from the newest row.
     fn overwrites(&self) -> bool {
-        !self.access.is_insert && self.access.columns.iter().all(|it| it.1.is_some())
+        let is_number_from_read = |(column, written): &(String, Option<String>)| {
+            let read = value(self.read, column);
+            read.zip(written.as_ref())
+                .is_some_and(|(read, it)| read != it && it.parse::<i64>().is_ok())
+        };
+        let columns = &self.access.columns;
+        !self.access.is_insert
+            && (columns.iter().all(|it| it.1.is_some()) || columns.iter().any(is_number_from_read))
     }
 }
 
@@ -190,6 +198,8 @@ fn updates<'l>(
             });
         }
     }
+    // A new row changes a read of its own table for sure, and a join only if the other table has a partner.
+    all.sort_by_key(|it| it.access.is_insert && it.read.request.accesses.len() > 1);
     all
 }
 

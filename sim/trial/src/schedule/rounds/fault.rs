@@ -39,6 +39,8 @@ enum Part {
     Clock(Act, Target),
     Sigterm,
     NoAnswer,
+    ServerDown,
+    SplitVote,
     Abreast,
     /// The job goes on to its end.
     Rest,
@@ -78,6 +80,7 @@ impl Faults {
             _ if round.order == Order::Abreast => (Part::Abreast, 2 * rest),
             _ if round.row == SIGTERM => (Part::Sigterm, GRACE),
             _ if round.row == NO_ANSWER => (Part::NoAnswer, zero),
+            _ if round.keeps_server_down() => (Part::ServerDown, zero),
             Act::Pause => (Part::Pause, round.size),
             Act::LateWrite if round.ends_copy() => (Part::LateAndCrash, round.size),
             Act::LateWrite => (Part::Late, round.size),
@@ -101,6 +104,7 @@ impl Faults {
             (Part::Pause, round.then.pause),
             (Part::Late, round.then.late),
             (Part::Cut, round.then_cut),
+            (Part::SplitVote, round.split_vote),
         ];
         let mut parts = VecDeque::from_iter(
             [first].into_iter().chain(later.into_iter().filter(|it| !it.1.is_zero())),
@@ -179,6 +183,8 @@ impl Faults {
         // Before a write, the fault spares the server of that write. The job may then write without its lock.
         let others = Vec::from_iter(servers.iter().filter(|it| *it != server).cloned());
         let is_before = round.phase == Phase::BeforeSending;
+        let dead =
+            turn.plan.workload.server_to_stop(round.row.target, &settings.servers.facts.servers);
         match part {
             Part::Pause => self.current = Some(begin(Some(OPEN), Action::Pause { node })),
             Part::Late => self.current = Some(begin(Some(OPEN), late(Some(ORDER.to_owned())))),
@@ -232,6 +238,21 @@ impl Faults {
                         .into_iter()
                         .map(|node| begin(Some(OPEN), Action::ClockJump { node, by_nanos })),
                 );
+            }
+            Part::ServerDown => {
+                let death = |node| match round.row.act {
+                    Act::Kill => Action::Crash { node },
+                    _ => Action::PowerLoss { node },
+                };
+                self.lasting.extend(dead.map(|it| begin(Some(OPEN), death(it.clone()))));
+            }
+            Part::SplitVote => {
+                let mut living = settings.servers.facts.servers.clone();
+                living.retain(|it| Some(it) != dead);
+                self.current = Some(begin(
+                    Some(OPEN),
+                    Action::Partition(apart(living.split_off(living.len() / 2))),
+                ));
             }
             Part::Sigterm => turn.commands.push(Command::Terminate(*copy)),
             Part::NoAnswer => {
@@ -298,7 +319,7 @@ impl Faults {
                 awaits_rival
             }
             Part::Cut => awaits_rival || round.size <= EVERYDAY,
-            Part::SlowDisk | Part::LateAndCrash => true,
+            Part::SlowDisk | Part::LateAndCrash | Part::SplitVote => true,
             Part::Sigterm => {
                 // A write takes no virtual time, so no handler could run while the job still writes.
                 let is_write = |step| {
@@ -321,7 +342,12 @@ impl Faults {
             Part::SlowMessages | Part::Rest => {
                 is_at_work && (!round.ends_copy() || turn.plan.is_control)
             }
-            Part::Reset | Part::Crash | Part::HostLost | Part::Clock(..) | Part::NoAnswer => false,
+            Part::Reset
+            | Part::Crash
+            | Part::HostLost
+            | Part::Clock(..)
+            | Part::NoAnswer
+            | Part::ServerDown => false,
         }
     }
 

@@ -35,7 +35,7 @@ pub struct Probe {
 impl Probe {
     pub fn new(round: &Round, pair: &Pair, played: &mut Played, turn: &Turn<'_>) -> Self {
         let (fleet, kind) = (turn.fleet(round), turn.kind(round));
-        let is_back = round.row != NO_ANSWER && round.row.act != Act::PowerLoss;
+        let is_back = round.row != NO_ANSWER && !round.hits_copy_with(Act::PowerLoss);
         let copies = pair.victim.iter().chain(&pair.rivals).copied();
         played.probed =
             copies.filter(|it| *it != played.copy || is_back || turn.plan.is_control).collect();
@@ -52,7 +52,7 @@ impl Probe {
         Self {
             pending: played.unserved(turn.jobs(), kind),
             due: BTreeMap::new(),
-            is_abreast: round.row.act == Act::Kill && !turn.plan.is_control,
+            is_abreast: round.hits_copy_with(Act::Kill) && !turn.plan.is_control,
             has_begun: false,
             waits_since: None,
         }

@@ -1,5 +1,6 @@
 //! Picks the requests of the load that the proxy passes on. The run without faults says which data each one will touch.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use tracing::debug;
@@ -71,6 +72,12 @@ impl<'t> Turn<'t> {
     fn expected(&self, request: &LoadRequest) -> Option<&'t Expected> {
         let all = &self.plan.workload.requests;
         let in_place = request.number.and_then(|it| all.get(request.copy)?.get(it));
+        if self.plan.workload.item_names.is_empty()
+            && in_place.is_some_and(|it| it.fingerprint == 0)
+        {
+            // The run without faults had no proxy, and all its requests were alike.
+            return in_place;
+        }
         in_place
             .into_iter()
             .chain(all.iter().flatten())
@@ -109,10 +116,15 @@ impl<'t> Turn<'t> {
 
         let mut all = Vec::from_iter(copies.flat_map(|it| self.coming(it).take(LOOK_AHEAD)));
         all.sort_by_key(|it| it.0.number);
+        let mut items = BTreeSet::from_iter(all.iter().map(|it| &it.1.item));
+        items.retain(|it| self.suits(round, it));
+        if items.is_empty() {
+            return None;
+        }
         if round.is_alone {
             let (slot, request) = all
                 .iter()
-                .find(|it| it.1.kind == Some(round.kind) && self.suits(round, &it.1.item))?;
+                .find(|it| it.1.kind == Some(round.kind) && items.contains(&it.1.item))?;
             return Some(([*slot; 2], request.item.clone()));
         }
         let wanted = *kind.rivals.get(round.rival)?;
@@ -125,9 +137,11 @@ impl<'t> Turn<'t> {
             let earlier = all[..place].iter().filter(|it| it.0.copy != later.0.copy);
             let mut pairs = earlier.flat_map(|it| [[it, later], [later, it]]);
             let found = pairs.find(|[victim, rival]| {
-                let is_rival = victim.1.meets(round.kind, rival.1) == Some(wanted)
-                    && (rival.1.kind.is_some() || may_work(rival.1));
-                may_work(victim.1) && is_rival && self.suits(round, &victim.1.item)
+                let is_rival = || {
+                    victim.1.meets(round.kind, rival.1) == Some(wanted)
+                        && (rival.1.kind.is_some() || may_work(rival.1))
+                };
+                items.contains(&victim.1.item) && may_work(victim.1) && is_rival()
             });
             if let Some([victim, rival]) = found {
                 return Some(([victim.0, rival.0], victim.1.item.clone()));

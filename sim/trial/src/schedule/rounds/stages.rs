@@ -285,7 +285,7 @@ impl State {
             .slow_entry()
             .filter(|it| {
                 fleet.is_service
-                    && round.row.act != Act::Kill
+                    && !round.hits_copy_with(Act::Kill)
                     && !round.is_alone
                     && Some(*it) <= kind.place_of(&round.step)
             })
@@ -490,7 +490,7 @@ impl State {
         let round = &turn.plan.list[current.entry];
         self.follow_job(&mut played, turn);
         // The probe brings the rival of a crash.
-        if round.row.act != Act::Kill && !turn.plan.is_control {
+        if !round.hits_copy_with(Act::Kill) && !turn.plan.is_control {
             current.let_rival_begin(turn);
         }
         current.hold_rivals(round, turn);

@@ -5,12 +5,13 @@ use std::time::Duration;
 use fencepost_product::{Act, Row, Target};
 use fencepost_search::table::{
     self, ALL_LIMITS, CUT, EVERYDAY, HOLDER_KILLED, LATE_WRITE, NO_ANSWER, PAUSE, SERVER_AHEAD,
-    SIGTERM,
+    SERVER_DOWN, SIGTERM,
 };
 use fencepost_search::{Limits, Phase, Sum};
 
 use crate::lease::{Expiry, LONGEST_LEASE};
 use crate::plan::{JobKind, JobStep, Named, Order, Role, Round, Workload};
+use crate::settings::Servers;
 
 /// Of a statement in a loop, a fault meets so many at its beginning, and the last one.
 const FIRST_OF_LOOP: usize = 2;
@@ -26,6 +27,8 @@ pub struct Wanted {
     pub rows: Vec<(Row, Option<Duration>)>,
     /// The sizes of the faults that also come together.
     pub sum: Sum,
+    /// See [`Round::split_vote`].
+    pub split_vote: Duration,
 }
 
 impl Wanted {
@@ -33,7 +36,8 @@ impl Wanted {
     pub fn can_have(row: &Row) -> bool {
         let is_of_copy =
             matches!(row.target, Target::Client | Target::Rivals) && row.settings.is_empty();
-        is_of_copy && table::ROWS.contains(row) || row.name == SERVER_AHEAD.name
+        is_of_copy && table::ROWS.contains(row)
+            || [SERVER_AHEAD.name, SERVER_DOWN.name].contains(&row.name)
     }
 
     /// Returns these rows within the limits, and no larger than `most`.
@@ -61,6 +65,7 @@ impl Wanted {
                 cut: part(CUT),
                 clock: part(SERVER_AHEAD),
             },
+            split_vote: limits.of(CUT.name).map_or(EVERYDAY, |it| it.min(EVERYDAY)),
         }
     }
 
@@ -77,7 +82,7 @@ impl Wanted {
             }
             _ => None,
         };
-        Self { rows: all.iter().filter_map(row).collect(), sum: Sum::default() }
+        Self { rows: all.iter().filter_map(row).collect(), ..Self::default() }
     }
 
     /// Returns the fault of a round, for all steps.
@@ -91,14 +96,14 @@ impl Wanted {
         Self {
             rows: vec![(Row { act, ..round.row }, Some(round.size))],
             sum: Sum { pause, cut: round.then_cut, ..round.then },
+            split_vote: round.split_vote,
         }
     }
 
-    /// `real` has the names of the real servers.
-    pub fn rounds(&self, workload: &Workload, real: &[String]) -> Vec<Round> {
+    pub fn rounds(&self, workload: &Workload, servers: &Servers) -> Vec<Round> {
         let mut all: Vec<Round> = Vec::new();
         for (place, kind) in workload.kinds.iter().enumerate() {
-            let list = List { wanted: self, workload, real, place, kind };
+            let list = List { wanted: self, workload, servers, place, kind };
             let mut own = Vec::from_iter(
                 self.rows.iter().flat_map(|it| list.of_row(it.0, it.1)).chain(list.sums()),
             );
@@ -131,7 +136,7 @@ pub fn is_rare(place: usize, workload: &Workload) -> bool {
 struct List<'l> {
     wanted: &'l Wanted,
     workload: &'l Workload,
-    real: &'l [String],
+    servers: &'l Servers,
     place: usize,
     kind: &'l JobKind,
 }
@@ -154,6 +159,7 @@ impl<'l> List<'l> {
                 before(steps, Duration::ZERO)
             }
             _ if row == NO_ANSWER => before(self.calls(), Duration::ZERO),
+            _ if row.name == SERVER_DOWN.name => self.server_down(row),
             Act::Pause => self.pauses(row, size.unwrap_or(LONGEST_LEASE)),
             Act::LateWrite if !row.then.is_empty() => {
                 before(self.steps(|it| it.commits_data), size.unwrap_or(EVERYDAY))
@@ -269,7 +275,7 @@ impl<'l> List<'l> {
         }
         // A statement that commits by itself can also be slow inside its server.
         let inside = self.steps(|it| {
-            it.commits_data && it.role == Role::Write && self.real.contains(&it.server)
+            it.commits_data && it.role == Role::Write && self.servers.real.contains(&it.server)
         });
         [
             all,
@@ -365,6 +371,24 @@ impl<'l> List<'l> {
             all.extend(self.at_waiter(row, Duration::ZERO, &[Phase::Coming]).into_iter().take(1));
         }
         all
+    }
+
+    /// The server stays down through the probe, so each step of a job meets it. It dies before the lock, and under it.
+    fn server_down(&self, row: Row) -> Vec<Round> {
+        if self.workload.server_to_stop(row.target, &self.servers.facts.servers).is_none() {
+            return Vec::new();
+        }
+        let before_first = |role| {
+            self.at(row, Duration::ZERO, Phase::BeforeSending, self.steps(|it| it.role == role))
+                .into_iter()
+                .next()
+        };
+        let split = before_first(Role::Release)
+            .map(|it| Round { split_vote: self.wanted.split_vote, ..it });
+        [before_first(Role::Take), Some(self.in_middle(row, Duration::ZERO)), split]
+            .into_iter()
+            .flatten()
+            .collect()
     }
 
     /// Returns the first call to each server after each request for a lock, and each call that writes. The lock's own requests are none.

@@ -1,4 +1,4 @@
-//! Measures the workload in a run without faults. A service has served one request at a time in that run.
+//! Measures the workload in a run without faults. Each copy of a service has served one request at a time in that run.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -76,6 +76,44 @@ pub fn works_in_background(settings: &Settings, log: &Log) -> bool {
         .any(|it| !is_in_call(it))
 }
 
+/// Whether a run with the load's own timing shows as much as one that serves the requests one after the other.
+///
+/// The load has to repeat one order, since this run does not tell its requests apart. No copy may mix two jobs, and no
+/// job may have failed because of a rival.
+pub fn shows_each_job(settings: &Settings, log: &Log) -> bool {
+    let (workload, calls) = (workload(settings, log), &log.traffic.calls);
+    let ([kind], [_]) = (&workload.kinds[..], &workload.fleets[..]) else { return false };
+    let is_one_order =
+        workload.item_names.is_empty() && calls.iter().all(|it| it.name == calls[0].name);
+    let jobs = read_jobs(log, &workload);
+    let is_apart = |place: usize| {
+        let next = calls[place + 1..].iter().find(|it| it.copy == calls[place].copy);
+        calls[place].answer.is_some_and(|(_, at)| next.is_none_or(|it| at <= it.at))
+    };
+    let last_work = jobs.all.iter().filter_map(|it| it.work).map(|(_, at)| at).max();
+    let has_found_nothing =
+        |job: &Job| !job.is_refused && !job.has_sent_write && Some(job.last) >= last_work;
+    is_one_order
+        && !log.traffic.is_load_cut_off
+        && (0..calls.len()).all(is_apart)
+        && jobs.all.iter().all(|it| it.locks == 0 && (it.work.is_some() || has_found_nothing(it)))
+        && kind.idle.len() <= 1
+        && undisturbed(&jobs, 0).len() >= FEWEST_JOBS
+}
+
+/// Returns the jobs of a kind that have done their work, without those requests that may have waited for an earlier one.
+fn undisturbed(jobs: &Jobs, kind: usize) -> Vec<&Job> {
+    let mut earlier: Option<&Job> = None;
+    let mut all = Vec::new();
+    for job in jobs.done(kind) {
+        if job.call.is_none() || earlier.is_none_or(|it| it.last <= job.began) {
+            all.push(job);
+        }
+        earlier = Some(job);
+    }
+    all
+}
+
 pub fn workload(settings: &Settings, log: &Log) -> Workload {
     let (mut workload, shared) =
         (Workload { roles: log.roles(), ..fleets(settings) }, shared_names(log));
@@ -106,7 +144,7 @@ pub fn workload(settings: &Settings, log: &Log) -> Workload {
         workload.fleets[place] = fleet(place, &jobs, log, &workload);
     }
     for place in 0..workload.kinds.len() {
-        let steps = steps(&Vec::from_iter(jobs.done(place)), log, &workload, &is_shared);
+        let steps = steps(&undisturbed(&jobs, place), log, &workload, &is_shared);
         workload.kinds[place] = JobKind {
             steps,
             rivals: rivals(place, &jobs, &expected, &workload),
@@ -287,14 +325,9 @@ fn fleet(place: usize, jobs: &Jobs, log: &Log, workload: &Workload) -> Fleet {
         .copied()
         .unwrap_or_default();
     let worked = Vec::from_iter(own.iter().filter(|it| it.work.is_some()));
-    let gives_back = |it: &Exchange| {
-        let is_of_transaction = it.request.statement.is_sql()
-            && !it.request.may_write()
-            && !it.request.statement.is_of_session_lock;
-        matches!(
-            (workload.roles.of(&it.request), is_of_transaction),
-            (Role::Release, _) | (Role::Take, true)
-        )
+    let gives_back = |it: &Exchange| match workload.roles.of(&it.request) {
+        Role::Take => it.ends_with_transaction(),
+        role => role == Role::Release,
     };
     let keeps_lock = worked
         .iter()
@@ -415,7 +448,9 @@ fn with_work(place: usize, jobs: &Jobs, log: &Log, workload: &Workload) -> JobKi
         kind.done.entry(job.item.clone()).or_default().push(job.copy);
         last.insert(&job.item, job.last);
     }
-    let mut lengths = Vec::from_iter(jobs.done(place).map(|it| it.last.saturating_since(it.began)));
+    let mut lengths = Vec::from_iter(
+        undisturbed(jobs, place).iter().map(|it| it.last.saturating_since(it.began)),
+    );
     lengths.sort_unstable();
     kind.length = lengths.get(lengths.len() / 2).copied().unwrap_or_default();
     let end = last.values().max().copied().unwrap_or_default();

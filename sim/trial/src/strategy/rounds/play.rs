@@ -43,7 +43,7 @@ pub struct Player<'r> {
 }
 
 impl<'r> Player<'r> {
-    /// `first` is a run of `plan` without faults. A service needs none, since its requests have to come one at a time.
+    /// `first` is a run of `plan` without faults. Most services need another one, in which the requests come one at a time.
     pub fn survey(
         runner: &'r dyn Runner,
         plan: &Plan,
@@ -74,7 +74,7 @@ impl<'r> Player<'r> {
             ..Rounds::default()
         };
         let own = match first {
-            Some(_) if !settings.has_load => None,
+            Some(log) if !settings.has_load || measure::shows_each_job(settings, log) => None,
             _ => {
                 runner.tell("watching the jobs without faults");
                 run_unless_stopped(
@@ -173,7 +173,7 @@ impl<'r> Player<'r> {
 
     /// Plays the rounds for these faults, until the program gets stuck or loses data.
     pub fn play(&mut self, wanted: &Wanted) -> Result<(), RunError> {
-        let mut left = wanted.rounds(&self.rounds.workload, &self.runner.settings().servers.real);
+        let mut left = wanted.rounds(&self.rounds.workload, &self.runner.settings().servers);
         let (total, runs_before, mut idle_runs) = (left.len(), self.runs, 0);
         let mut worst = (false, Level::LosesData);
         // Whether the first of the rounds that are left has failed a hasty probe.

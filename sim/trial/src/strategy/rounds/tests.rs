@@ -59,7 +59,7 @@ fn a_debit_and_a_credit_are_work_and_no_lock() {
 fn the_pause_before_the_write_comes_first_and_the_crashes_last() {
     let wanted =
         Wanted { rows: vec![(HOLDER_KILLED, None), (PAUSE, Some(EVERYDAY))], ..Wanted::default() };
-    let all = wanted.rounds(&workload(), &[]);
+    let all = wanted.rounds(&workload(), &settings().servers);
     let names = Vec::from_iter(all.iter().map(|it| format!("{} {}", it.row.name, it.step.request)));
     assert_eq!(names[0], "pause UPDATE item");
     assert_eq!(
