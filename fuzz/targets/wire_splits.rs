@@ -1,10 +1,10 @@
 //! Both sides of a connection to a real server: any split of their bytes gives the same operations.
 //!
-//! The first byte is the size of the pieces. The rest has the form of `sim/wire/tests/recordings`.
+//! The first byte is the size of the pieces. The rest has the form of `sim/try/protocols/tests/recordings`.
 
 #![no_main]
 
-use fencepost_wire::{Decoder, Operation};
+use fencepost_protocols::{Decoder, Operation};
 use libfuzzer_sys::fuzz_target;
 
 fuzz_target!(|input: &[u8]| {

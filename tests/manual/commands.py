@@ -58,7 +58,7 @@ def unknown_names(fencepost):
         done = fencepost.run(f"fencepost {command} --help")
         return {command, *re.findall(r"--[a-z-]+", done.stdout)} if done.returncode == 0 else set()
 
-    scenarios = {Path(name).stem for name in files("seeds/*.toml")}
+    scenarios = {Path(name).stem for name in files("seeds/*/*.toml")}
     for page in [*manual(), "CONTRIBUTING.md", "CHANGELOG.md"]:
         lines = re.findall(r"`(fencepost [^`]+)`", read(page)) + "".join(blocks(page, "text")).splitlines()
         for found in filter(None, (re.match(r"fencepost ([a-z]+)(.*?)( -- | #|$)", line) for line in lines)):

@@ -73,7 +73,10 @@ mod tests {
             for path in std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()) {
                 if path.is_dir() {
                     folders.push(path);
-                } else if !path.ends_with("README.md") {
+                } else if !["README.md", "Cargo.toml", "build.rs", "lib.rs"]
+                    .iter()
+                    .any(|it| path.ends_with(it))
+                {
                     files.insert(path);
                 }
             }

@@ -2,7 +2,7 @@
 //!
 //! Python prints the message of an error after its trace. Ruby, Java and Node print it before.
 
-use fencepost_trial::log::{CopyReport, LAST_LINES};
+use fencepost_try_logic::log::{CopyReport, LAST_LINES};
 
 /// An excerpt has so many lines from the start of the output, and so many before a trace.
 const FIRST_LINES: usize = 5;

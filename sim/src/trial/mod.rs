@@ -19,7 +19,7 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
-// The crate `fencepost-trial` decides and judges. This module carries out, records and reports.
+// The crate `fencepost-try-logic` decides and judges. This module carries out, records and reports.
 //
 // settings, trouble, date   what the user has said     saved     a plan as a file
 // workers    the runner, on all cores                  trials    one plan, on a clock that can judge it
@@ -48,13 +48,13 @@ mod trouble;
 mod workers;
 
 #[doc(inline)]
-pub use fencepost_trial::check::{Doubt, Inconclusive};
+pub use fencepost_try_logic::checkers::{Doubt, Inconclusive};
 #[doc(inline)]
-pub use fencepost_trial::log::{CopyReport, End, OutputLine, Verification};
+pub use fencepost_try_logic::log::{CopyReport, End, OutputLine, Verification};
 #[doc(hidden)]
-pub use fencepost_trial::strategy::{Scope, case_names};
+pub use fencepost_try_logic::strategy::{Scope, case_names};
 #[doc(inline)]
-pub use fencepost_trial::time::Time;
+pub use fencepost_try_logic::time::Time;
 
 #[doc(hidden)]
 pub use self::date::Date;

@@ -4,11 +4,11 @@ use std::ffi::OsString;
 use std::sync::Arc;
 
 use fencepost_models::machine::NodeId;
-use fencepost_trial::check::collision::Collision;
-use fencepost_trial::check::{Doubt, Evidence, Inconclusive, is_data_judged};
-use fencepost_trial::log::{CopyReport, End, Log, Verification};
-use fencepost_trial::strategy::{Answer, GroupResult, Judged};
-use fencepost_trial::time::Time;
+use fencepost_try_logic::checkers::collision::Collision;
+use fencepost_try_logic::checkers::{Doubt, Evidence, Inconclusive, is_data_judged};
+use fencepost_try_logic::log::{CopyReport, End, Log, Verification};
+use fencepost_try_logic::strategy::{Answer, GroupResult, Judged};
+use fencepost_try_logic::time::Time;
 
 use super::date::Date;
 use super::readable::shortened;

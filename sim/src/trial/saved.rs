@@ -8,9 +8,9 @@ use std::ffi::OsString;
 
 use fencepost_faults::show;
 use fencepost_faults::toml::parse_duration;
-use fencepost_trial::plan::{Plan, Reading};
-use fencepost_trial::strategy::Measuring;
-use fencepost_trial::time::Time;
+use fencepost_try_logic::plan::{Plan, Reading};
+use fencepost_try_logic::strategy::Measuring;
+use fencepost_try_logic::time::Time;
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 

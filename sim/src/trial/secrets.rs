@@ -14,9 +14,9 @@ use std::ffi::OsString;
 use std::ops::{Bound, Range};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use fencepost_trial::check::Doubt;
-use fencepost_trial::log::{Exchange, Log};
-use fencepost_wire::{HIDDEN, Secrecy};
+use fencepost_protocols::{HIDDEN, Secrecy};
+use fencepost_try_logic::checkers::Doubt;
+use fencepost_try_logic::log::{Exchange, Log};
 
 pub use self::logins::guarded;
 

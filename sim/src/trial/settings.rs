@@ -7,10 +7,10 @@ use fencepost_models::note::Name;
 use fencepost_models::redis::address::REDIS_PORT;
 use fencepost_models::redis::server::RedisSettings;
 use fencepost_models::shop::Fencing;
-use fencepost_trial::log::{LockState, ShopUse};
-use fencepost_trial::plan::{Faults, Plan};
-use fencepost_trial::settings::{self as given, Servers, Shards};
-use fencepost_trial::time::Time;
+use fencepost_try_logic::log::{LockState, ShopUse};
+use fencepost_try_logic::plan::{Faults, Plan};
+use fencepost_try_logic::settings::{self as given, Servers, Shards};
+use fencepost_try_logic::time::Time;
 
 use super::date::Date;
 use super::numbers::{COMMANDS_NODE, MOST_COPIES, TAKEN};

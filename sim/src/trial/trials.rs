@@ -8,11 +8,11 @@ use std::rc::Rc;
 use std::sync::{Arc, Once};
 use std::time::Duration;
 
-use fencepost_trial::check::{check, has_nothing_to_judge, long_computation};
-use fencepost_trial::log::{End, Log, Reads, Verification};
-use fencepost_trial::plan::{Faults, Plan};
-use fencepost_trial::strategy::{Answer, Judged, learn_reading};
-use fencepost_trial::time::Time;
+use fencepost_try_logic::checkers::{check, has_nothing_to_judge, long_computation};
+use fencepost_try_logic::log::{End, Log, Reads, Verification};
+use fencepost_try_logic::plan::{Faults, Plan};
+use fencepost_try_logic::strategy::{Answer, Judged, learn_reading};
+use fencepost_try_logic::time::Time;
 
 use super::error::TrialError;
 use super::outcome::Trial;
@@ -31,7 +31,7 @@ use crate::serve::{self, ServeError};
 pub(super) struct Program {
     pub settings: Arc<Settings>,
     /// The same settings, as the scheduler and the checkers take them.
-    pub given: fencepost_trial::settings::Settings,
+    pub given: fencepost_try_logic::settings::Settings,
     needs: SharedNeeds,
     fencepost: PathBuf,
     /// The user hears of real time before the first such run.

@@ -5,7 +5,7 @@ use std::str::FromStr;
 
 use fencepost_faults::group;
 use fencepost_faults::toml::same_name;
-use fencepost_trial::plan::Named;
+use fencepost_try_logic::plan::Named;
 
 use crate::scenario::Backend;
 

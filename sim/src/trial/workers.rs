@@ -9,10 +9,10 @@ use std::time::Duration;
 
 use fencepost_search::Phase;
 use fencepost_search::table::PAUSE;
-use fencepost_trial::log::Log;
-use fencepost_trial::plan::{Attempt, Faults, Moment, Plan, Series};
-use fencepost_trial::settings::Settings;
-use fencepost_trial::strategy::{self, Answer, RunError, Runner, Scope, Task};
+use fencepost_try_logic::log::Log;
+use fencepost_try_logic::plan::{Attempt, Faults, Moment, Plan, Series};
+use fencepost_try_logic::settings::Settings;
+use fencepost_try_logic::strategy::{self, Answer, RunError, Runner, Scope, Task};
 
 use super::error::TrialError;
 use super::outcome::Trial;

@@ -1,5 +1,5 @@
 """The shop: a Redis of its own, which keeps a stock in one book or in two. One book takes every write, the other one
-checks fencing tokens on reads and on writes, as `models/core/src/shop/store.rs` does. Both write down what they did and
+checks fencing tokens on reads and on writes, as `sim/core/src/shop/store.rs` does. Both write down what they did and
 when.
 """
 

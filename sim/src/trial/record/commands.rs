@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use fencepost_models::message::Message;
-use fencepost_trial::log::LockCommand;
+use fencepost_try_logic::log::LockCommand;
 use xxhash_rust::xxh3::xxh3_64_with_seed as hash;
 
 use crate::world::SimTime;

@@ -6,11 +6,11 @@ use std::time::Duration;
 use fencepost_models::machine::{ConnectionId, Context, InputId, NodeId};
 use fencepost_models::message::{Message, Sort};
 use fencepost_models::note::{Freed, Name, Note};
+use fencepost_protocols::Purpose;
 use fencepost_search::{Facts, State};
-use fencepost_trial::lease::Expiry;
-use fencepost_trial::log::{self, Leftover, LockCommands, LockRecord, LockState};
-use fencepost_trial::plan::Reading;
-use fencepost_wire::Purpose;
+use fencepost_try_logic::lease::Expiry;
+use fencepost_try_logic::log::{self, Leftover, LockCommands, LockRecord, LockState};
+use fencepost_try_logic::plan::Reading;
 
 use super::commands::sort;
 use super::protocol::Line;

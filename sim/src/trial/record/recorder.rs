@@ -9,11 +9,11 @@ use fencepost_models::machine::NodeId;
 use fencepost_models::message::Message;
 use fencepost_models::note::Note;
 use fencepost_models::shop::ShopRequest;
+use fencepost_protocols::Purpose;
 use fencepost_search::{Phase, State};
-use fencepost_trial::log::{LockCommands, Observations};
-use fencepost_trial::schedule::{Activity, Transit};
-use fencepost_trial::step::Request;
-use fencepost_wire::Purpose;
+use fencepost_try_logic::log::{LockCommands, Observations};
+use fencepost_try_logic::schedule::{Activity, Transit};
+use fencepost_try_logic::step::Request;
 
 use super::commands::command;
 
@@ -120,7 +120,7 @@ impl Recorder {
             (message, &self.data_server, request.watches_servers)
         {
             request.statement =
-                Some((server.clone(), fencepost_wire::Request::of_redis(words).statement));
+                Some((server.clone(), fencepost_protocols::Request::of_redis(words).statement));
         }
         request
     }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use fencepost_models::machine::NodeId;
 use fencepost_world::SimTime;
 
-/// [`LockState`](fencepost_trial::log::LockState) explains the public fields.
+/// [`LockState`](fencepost_try_logic::log::LockState) explains the public fields.
 #[derive(Default)]
 pub struct Reentries {
     pub count: u32,

@@ -2,8 +2,8 @@
 //! change of a key.
 
 use fencepost_models::note::{Name, Note};
-use fencepost_trial::log::Exchange;
-use fencepost_wire::Request;
+use fencepost_protocols::Request;
+use fencepost_try_logic::log::Exchange;
 
 use crate::world::SimTime;
 

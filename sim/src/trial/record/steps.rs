@@ -6,9 +6,9 @@ use std::time::Duration;
 use fencepost_models::machine::ConnectionId;
 use fencepost_models::message::{Message, Sort};
 use fencepost_models::shop::ShopRequest;
+use fencepost_protocols::Purpose;
 use fencepost_search::{Phase, State};
-use fencepost_trial::step::{Kind, READ, Request, Step};
-use fencepost_wire::Purpose;
+use fencepost_try_logic::step::{Kind, READ, Request, Step};
 
 use super::lock::LockTracker;
 use crate::backends::protocol::ClientProtocol;

@@ -7,10 +7,10 @@ use fencepost_models::message::Message;
 use fencepost_models::note::Name;
 use fencepost_models::redis::resp::{Reply as RedisReply, encode_command};
 use fencepost_models::shop::{ShopReply, ShopRequest};
-use fencepost_trial::log::{Call, Exchange, Traffic};
-use fencepost_wire::{
+use fencepost_protocols::{
     Access, Control, Decoder, Operation, Purpose, Reply, Request, Statement, Unchanged,
 };
+use fencepost_try_logic::log::{Call, Exchange, Traffic};
 
 use super::{scripts, zookeeper};
 use crate::trial::readable::readable;
@@ -240,7 +240,7 @@ fn assign(
 /// The token is no part of the text, so that two reads of the stock are alike.
 fn of_shop(request: ShopRequest) -> Request {
     let (text, written) = match request {
-        ShopRequest::Read { .. } => (fencepost_trial::step::READ.to_owned(), None),
+        ShopRequest::Read { .. } => (fencepost_try_logic::step::READ.to_owned(), None),
         ShopRequest::Write { stock, .. } => {
             (format!("POST /order?left={stock}"), Some(Some(stock.to_string())))
         }

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use fencepost_models::machine::NodeId;
 use fencepost_models::zookeeper::protocol::{Answer, Op, Packet};
-use fencepost_wire::{Lock, Purpose, Reply, Request, Statement};
+use fencepost_protocols::{Lock, Purpose, Reply, Request, Statement};
 
 /// Source: ZooKeeper's guide, "Sequence Nodes".
 const DIGITS: usize = 10;

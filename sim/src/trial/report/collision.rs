@@ -1,7 +1,7 @@
 //! Shows the two requests that have collided, side by side, and what a pass rests on.
 
-use fencepost_trial::check::Evidence;
-use fencepost_trial::check::collision::{Collision, Row};
+use fencepost_try_logic::checkers::Evidence;
+use fencepost_try_logic::checkers::collision::{Collision, Row};
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::trial::readable::{plain, shortened};

@@ -5,9 +5,9 @@ use std::ops::Range;
 use std::time::Duration;
 
 use anstyle::Style;
-use fencepost_trial::check::Doubt;
-use fencepost_trial::strategy::Seed;
-use fencepost_trial::time::Time;
+use fencepost_try_logic::checkers::Doubt;
+use fencepost_try_logic::strategy::Seed;
+use fencepost_try_logic::time::Time;
 use serde::Serialize;
 
 use super::text::{list, replayed, time, written};

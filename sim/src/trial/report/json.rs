@@ -2,10 +2,10 @@
 
 use std::io;
 
-use fencepost_trial::check::collision::Collision;
-use fencepost_trial::check::{Doubt, Evidence, Inconclusive};
-use fencepost_trial::log::{CopyReport, End, Verification};
-use fencepost_trial::time::Time;
+use fencepost_try_logic::checkers::collision::Collision;
+use fencepost_try_logic::checkers::{Doubt, Evidence, Inconclusive};
+use fencepost_try_logic::log::{CopyReport, End, Verification};
+use fencepost_try_logic::time::Time;
 use serde::Serialize;
 
 use crate::check::GroupReport;

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use fencepost_search::words::{millis, result};
-use fencepost_trial::check::Doubt;
-use fencepost_trial::strategy::{self, CaseResult, MarginResult};
-use fencepost_trial::time::Time;
+use fencepost_try_logic::checkers::Doubt;
+use fencepost_try_logic::strategy::{self, CaseResult, MarginResult};
+use fencepost_try_logic::time::Time;
 use serde::Serialize;
 
 use crate::check::parts::SizedFault;

@@ -1,6 +1,6 @@
 //! Writes a trial for browsers: the page of a simulated run, with what only a real program has.
 
-use fencepost_trial::log::{CopyReport, OutputLine};
+use fencepost_try_logic::log::{CopyReport, OutputLine};
 use maud::{Markup, html};
 
 use super::json::Repeats;

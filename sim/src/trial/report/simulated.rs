@@ -7,7 +7,7 @@ use std::time::Duration;
 use fencepost_faults::{Action, Fault, Start, Trigger};
 use fencepost_models::locks::redis::RedisLockSettings;
 use fencepost_models::locks::redlock::RedlockSettings;
-use fencepost_trial::check::VERIFY;
+use fencepost_try_logic::checkers::VERIFY;
 
 use crate::backends::protocol::RequestForm;
 use crate::judge::{Level, ViolationKind};

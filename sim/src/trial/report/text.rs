@@ -5,9 +5,9 @@ use std::time::Duration;
 
 use anstyle::{AnsiColor, Style};
 use fencepost_faults::show;
-use fencepost_trial::check::{VERIFY, has_nothing_to_judge, is_advice};
-use fencepost_trial::log::{CopyReport, End};
-use fencepost_trial::time::Time;
+use fencepost_try_logic::checkers::{VERIFY, has_nothing_to_judge, is_advice};
+use fencepost_try_logic::log::{CopyReport, End};
+use fencepost_try_logic::time::Time;
 
 use super::collision::{evidence, table};
 use crate::judge::{self, Hold, HoldEnd, Level, ViolationKind};

@@ -6,7 +6,7 @@ use std::os::unix::process::ExitStatusExt as _;
 use std::process::{Command, ExitStatus};
 use std::time::Duration;
 
-use fencepost_trial::log::{CopyReport, LAST_LINES, OutputLine};
+use fencepost_try_logic::log::{CopyReport, LAST_LINES, OutputLine};
 
 use super::environment::Environment;
 use super::hooks::printed;

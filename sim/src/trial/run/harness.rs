@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use fencepost_models::machine::NodeId;
 use fencepost_models::shop::ShopRequest;
-use fencepost_trial::log::End;
-use fencepost_trial::schedule::{self, Process, Scheduler, Unsent, View};
+use fencepost_try_logic::log::End;
+use fencepost_try_logic::schedule::{self, Process, Scheduler, Unsent, View};
 
 use super::bursts::Bursts;
 use super::copies::CopyProcess;

@@ -1,8 +1,8 @@
 //! Carries out what only rounds ask for: it holds requests, copies and the load back, and makes the faults that the world lacks.
 
 use fencepost_models::note::Note;
-use fencepost_trial::schedule::{Command, Unsent};
-use fencepost_wire::Request;
+use fencepost_protocols::Request;
+use fencepost_try_logic::schedule::{Command, Unsent};
 
 use super::harness::{Harness, RunClock};
 use crate::serve::gateway::ClientId;

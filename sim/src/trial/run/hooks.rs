@@ -6,7 +6,7 @@ use std::process::{Command, ExitStatus};
 
 use std::time::Duration;
 
-use fencepost_trial::log::Verification;
+use fencepost_try_logic::log::Verification;
 
 use super::copies::describe;
 use super::environment::Environment;

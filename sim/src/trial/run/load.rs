@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use fencepost_trial::bounds::SLOW_START;
+use fencepost_try_logic::bounds::SLOW_START;
 
 use super::hooks::{Hook, Logged};
 use super::supervised::Supervised;

@@ -8,8 +8,8 @@ use std::os::fd::OwnedFd;
 use std::rc::Rc;
 
 use fencepost_models::message::Message;
-use fencepost_trial::time::Time;
-use fencepost_wire::Statement;
+use fencepost_protocols::Statement;
+use fencepost_try_logic::time::Time;
 use rustix::net::{self, AddressFamily, SocketFlags, SocketType};
 
 use crate::backends::protocol::{Codec, Decoded, NoEncoding};

@@ -6,8 +6,8 @@
 use std::io::{self, ErrorKind, Read as _, Write as _};
 use std::net::{Ipv4Addr, TcpListener, TcpStream};
 
-use fencepost_trial::log::Call;
-use fencepost_trial::schedule::{LoadRequest, Proxied};
+use fencepost_try_logic::log::Call;
+use fencepost_try_logic::schedule::{LoadRequest, Proxied};
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use super::supervised::Supervised;

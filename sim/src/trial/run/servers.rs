@@ -12,7 +12,7 @@ use std::os::unix::net::UnixStream;
 use std::time::Duration;
 
 use fencepost_models::machine::NodeId;
-use fencepost_trial::time::Time;
+use fencepost_try_logic::time::Time;
 
 use super::environment::Environment;
 use super::hooks::{Hook, Logged, PATIENCE, ended_with};

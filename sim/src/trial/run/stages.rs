@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use fencepost_models::message::Message;
 use fencepost_search::Phase;
-use fencepost_trial::log::{End, Host, Log, Reads, Traffic, Verification};
-use fencepost_trial::plan::Plan;
+use fencepost_try_logic::log::{End, Host, Log, Reads, Traffic, Verification};
+use fencepost_try_logic::plan::Plan;
 
 use super::environment::own_servers;
 use super::harness::{Harness, RunClock};

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use fencepost_models::machine::NodeId;
 use fencepost_models::message::Message;
-use fencepost_trial::schedule::{Activity, Command};
+use fencepost_try_logic::schedule::{Activity, Command};
 
 use super::harness::Harness;
 use super::shop::HttpRequest;

@@ -13,7 +13,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use fencepost_supervisor::{Error, ProgramId, Supervisor, TcpTimers};
-use fencepost_trial::time::{TICK, rounded_up};
+use fencepost_try_logic::time::{TICK, rounded_up};
 
 use super::outside::{self, option_for};
 use crate::processes::{Control, Launcher, Process};

@@ -2,7 +2,7 @@
 
 use fencepost_models::note::Note;
 use fencepost_models::shop::ShopRequest;
-use fencepost_trial::schedule::LoadPace;
+use fencepost_try_logic::schedule::LoadPace;
 
 use super::harness::{Harness, RunClock, Turn};
 use super::lines::{Lines, Output};

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use fencepost_trial::log::End;
-use fencepost_trial::time::TICK;
+use fencepost_try_logic::log::End;
+use fencepost_try_logic::time::TICK;
 
 use super::harness::{Harness, RunClock, Turn};
 use super::real_time::GuardedPort;

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use fencepost_models::machine::NodeId;
-use fencepost_trial::plan::Reading;
+use fencepost_try_logic::plan::Reading;
 
 use super::shop_client::{CopyNode, ShopClient};
 use crate::backends::protocol::ClientProtocol;

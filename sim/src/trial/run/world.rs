@@ -12,10 +12,10 @@ use fencepost_models::machine::NodeId;
 use fencepost_models::redis::address::AddressBook;
 use fencepost_models::shop::ids::OrderIds;
 use fencepost_models::shop::store::Books;
-use fencepost_trial::log::Log;
-use fencepost_trial::plan::Plan;
-use fencepost_trial::schedule::Scheduler;
-use fencepost_trial::time::Time;
+use fencepost_try_logic::log::Log;
+use fencepost_try_logic::plan::Plan;
+use fencepost_try_logic::schedule::Scheduler;
+use fencepost_try_logic::time::Time;
 
 use super::copies::CopyProcess;
 use super::environment::Environment;
@@ -49,7 +49,7 @@ use crate::world::{Latency, LinkId, Role, World};
 pub struct Means<'m> {
     pub application: Application<'m>,
     /// The same settings, as the scheduler takes them.
-    pub given: &'m fencepost_trial::settings::Settings,
+    pub given: &'m fencepost_try_logic::settings::Settings,
     pub reaper: &'m Rc<RefCell<Reaper>>,
     /// The core for virtual time, if other runs take place beside this one.
     pub core: Option<usize>,

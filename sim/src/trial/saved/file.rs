@@ -1,8 +1,8 @@
 //! The file of `--save-plan`. People commit it, so it has only the options and the faults.
 
-use fencepost_trial::plan::{Attempt, Faults, Plan, Rounds, Series, WrittenFault, is_default};
-use fencepost_trial::strategy::Measuring;
-use fencepost_trial::time::Time;
+use fencepost_try_logic::plan::{Attempt, Faults, Plan, Rounds, Series, WrittenFault, is_default};
+use fencepost_try_logic::strategy::Measuring;
+use fencepost_try_logic::time::Time;
 use serde::{Deserialize, Serialize};
 
 use super::{Options, SavedPlan};

@@ -8,7 +8,7 @@ use bytes::Bytes;
 use fencepost_models::message::Message;
 use fencepost_models::note::{Name, Note};
 use fencepost_models::redis::resp::Reply;
-use fencepost_wire::{HIDDEN, Secrecy, secrecy_of_arguments};
+use fencepost_protocols::{HIDDEN, Secrecy, secrecy_of_arguments};
 
 use super::Secrets;
 use crate::trial::readable::shortened;

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use fencepost_wire::Secrecy;
+use fencepost_protocols::Secrecy;
 
 /// Separates the arguments of a program. No argument can have it.
 pub const END_OF_ARGUMENT: char = '\0';

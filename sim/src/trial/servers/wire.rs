@@ -7,7 +7,7 @@ use std::sync::OnceLock;
 use bytes::Bytes;
 use fencepost_models::message::{Message, Sort};
 use fencepost_models::payload::Protocol;
-use fencepost_wire::{Batch, Decoder, Operation, Purpose, Statement, sql_error};
+use fencepost_protocols::{Batch, Decoder, Operation, Purpose, Statement, sql_error};
 use serde::Serialize;
 
 use crate::backends::protocol::{Codec, Decoded, NoEncoding};
@@ -87,7 +87,7 @@ fn importance(operation: &Operation) -> u8 {
             Purpose::Connection => 0,
         },
         Operation::Reply(reply) => match reply.error.as_deref() {
-            Some(fencepost_wire::NOT_RUN) => 0,
+            Some(fencepost_protocols::NOT_RUN) => 0,
             Some(_) => 3,
             None => 1 + u8::from(!reply.is_in_transaction),
         },
@@ -175,7 +175,7 @@ impl Codec for Wire {
     }
 
     fn encode(&mut self, message: &Message, out: &mut Vec<u8>) -> Result<(), NoEncoding> {
-        use fencepost_wire::Protocol::{Mysql, Postgres};
+        use fencepost_protocols::Protocol::{Mysql, Postgres};
         let chunk = message.get::<Chunk>().ok_or(NoEncoding)?;
         let mut content = Content::default();
         for piece in chunk.bytes.chunks(PIECE) {

@@ -1,0 +1,148 @@
+//! Finds when each copy has had which lock.
+
+use fencepost_protocols::Purpose;
+use fencepost_world::SimTime;
+use fencepost_world::judge::{self, HoldEnd};
+
+use super::updates::{Update, done};
+use crate::log::{Exchange, Log};
+use crate::plan::{Role, Roles};
+use crate::settings::Settings;
+
+#[derive(Clone, Debug)]
+pub struct Held {
+    pub copy: usize,
+    pub name: String,
+    pub from: SimTime,
+    pub until: SimTime,
+    /// Whether the copy itself has ended it.
+    pub is_released: bool,
+    /// Whether it is the lock of some rows, which ends with their transaction.
+    pub is_of_rows: bool,
+}
+
+pub fn locks(settings: &Settings, log: &Log) -> Vec<Held> {
+    let (mut all, roles) = (noted(settings, log), log.roles());
+    let (exchanges, has_noted) = (&log.traffic.exchanges, !all.is_empty());
+    for (place, taking) in exchanges.iter().enumerate().filter(|it| it.1.is_granted()) {
+        let is_of_rows = taking.locks_rows();
+        let Some(name) = asked(taking, Role::Take, &roles).filter(|_| is_of_rows || !has_noted)
+        else {
+            continue;
+        };
+        let ends = |it: &&Exchange| match taking.ends_with_transaction() {
+            true => {
+                it.connection == taking.connection
+                    && it.reply.as_ref().is_none_or(|it| !it.is_in_transaction)
+            }
+            // A copy that asks again has lost the lock, or renews it.
+            false => {
+                (it.copy, &it.server) == (taking.copy, &taking.server)
+                    && [Role::Release, Role::Take]
+                        .iter()
+                        .any(|role| asked(it, *role, &roles).as_ref() == Some(&name))
+            }
+        };
+        // Outside of a transaction, the lock of a transaction ends with its own statement.
+        let end =
+            exchanges[place + usize::from(!taking.ends_with_transaction())..].iter().find(ends);
+        all.push(Held {
+            copy: taking.copy,
+            from: done(taking),
+            until: end.map_or(log.run.history.end(), done),
+            is_released: end.is_some_and(|it| {
+                roles.of(&it.request) != Role::Take || taking.ends_with_transaction()
+            }),
+            name,
+            is_of_rows,
+        });
+    }
+    all
+}
+
+/// Returns the lock under which an update has run. Of several, it is one that `other` has too.
+pub fn lock_of<'h>(update: &Update<'_>, other: &Update<'_>, all: &'h [Held]) -> Option<&'h Held> {
+    let during = |update: Update<'_>| {
+        let (copy, read, commit) = (update.copy(), done(update.read), update.commit.sent);
+        all.iter().filter(move |it| it.copy == copy && it.from <= commit && it.until >= read)
+    };
+    during(*update)
+        .min_by_key(|own| (!during(*other).any(|it| it.name == own.name), own.is_of_rows))
+}
+
+/// Returns a later hold of the same lock, in which the write lies. Another thread of the copy may have that one.
+pub fn second_hold<'h>(update: &Update<'_>, first: &Held, all: &'h [Held]) -> Option<&'h Held> {
+    let (copy, write) = (update.copy(), update.write.sent);
+    all.iter().find(|it| {
+        (it.copy, &it.name) == (copy, &first.name)
+            && first.from < it.from
+            && first.until <= it.from
+            && first.is_released
+            && (it.from..=it.until).contains(&write)
+    })
+}
+
+/// Returns the holds of the lines, or of the grants of a server. Other inferred holds only stand for the work.
+fn noted(settings: &Settings, log: &Log) -> Vec<Held> {
+    let (history, reading) = (&log.run.history, &log.plan.reading);
+    if reading.infers_jobs
+        || reading.infers_holds && (log.lock.last.home.is_none() || !log.observations.shop.is_used)
+    {
+        return Vec::new();
+    }
+    let held = |hold: judge::Hold| {
+        Some(Held {
+            copy: settings.copies.iter().position(|it| it == history.name(hold.node))?,
+            name: hold.lock.to_string(),
+            from: hold.from,
+            until: hold.until,
+            is_released: hold.ended_by == HoldEnd::Released,
+            is_of_rows: false,
+        })
+    };
+    judge::holds(history).into_iter().filter_map(held).collect()
+}
+
+/// Returns the name of the lock, if a request has this role for one.
+pub fn asked(exchange: &Exchange, role: Role, roles: &Roles) -> Option<String> {
+    let request = Some(&exchange.request).filter(|it| roles.of(it) == role)?;
+    // A shared lock keeps no copy from reading the same value.
+    let text = request.text.to_lowercase();
+    if ["_shared(", "for share", "for key share", "in share mode"]
+        .iter()
+        .any(|it| text.contains(it))
+    {
+        return None;
+    }
+    if let Some(lock) = request.locks.first() {
+        return lock.name.as_ref().map(|name| format!("lock {name}"));
+    }
+    let access = request.accesses.iter().find(|it| it.locks_rows || it.is_write)?;
+    let mut filter = access.filter.iter().map(|(column, value)| format!(" {column} = {value}"));
+    Some(match access.locks_rows {
+        true => format!("the rows of {}{}", access.place, String::from_iter(filter)),
+        // A release also names its owner.
+        false => access.place.clone() + &filter.next().unwrap_or_default(),
+    })
+}
+
+/// Whether the jobs with these requests may have a lock that [`locks`] does not find.
+pub fn may_have_unseen_lock(jobs: &[&Exchange], log: &Log) -> bool {
+    let is_claim = |it: &&Exchange| {
+        let request = &it.request;
+        matches!(request.statement.purpose, Purpose::Lock | Purpose::Release | Purpose::Renewal)
+            || request.statement.is_sql() && request.is_opaque()
+            || !request.statement.is_sql() && request.accesses.iter().any(|it| it.is_insert)
+            || it.locks_rows()
+    };
+    let is_refused = |it: &Exchange| {
+        (it.request.statement.is_sql() || it.is_idle_script)
+            && it.request.may_write()
+            && it.has_succeeded()
+            && !it.has_written()
+    };
+    log.observations.lines.has_any
+        || !log.traffic.unreadable.is_empty()
+        || jobs.iter().any(is_claim)
+        || log.traffic.exchanges.iter().any(is_refused)
+}

@@ -1,0 +1,306 @@
+//! Names the mistake of a lost update by where the reads and the writes lie in the holds and the transactions.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ptr;
+use std::time::Duration;
+
+use fencepost_faults::FaultKind;
+use fencepost_search::table::{EVERYDAY, SIGTERM};
+
+use super::locks::{Held, asked, lock_of, may_have_unseen_lock, second_hold};
+use super::mistake::{self, Cause};
+use super::rows::last_fault;
+use super::updates::{Pair, Update, done};
+use crate::log::{Exchange, Log};
+use crate::plan::{Role, Roles};
+
+/// A job asks for its next lock within this time, and no lease is shorter.
+const SOON: Duration = Duration::from_millis(50);
+/// The usual names of a fencing token.
+const TOKENS: [&str; 5] = ["token", "fenc", "version", "epoch", "generation"];
+
+/// A mistake, the update that has it, and the further requests that show it.
+pub struct Blame<'l> {
+    pub cause: Cause,
+    pub update: Update<'l>,
+    pub shown: Vec<&'l Exchange>,
+}
+
+/// `None` if the log fits no mistake for certain.
+pub fn blame<'l>(pair: Pair<'l>, all: &[Held], log: &'l Log) -> Option<Blame<'l>> {
+    let (Pair { first, second }, case) = (pair, Case { log, roles: log.roles() });
+    let plain = |cause, update| Some(Blame { cause, update, shown: Vec::new() });
+    if let Some(found) = [second, first]
+        .into_iter()
+        .find_map(|it| case.autocommit(it).or_else(|| case.failed_acquire(it, pair, all)))
+    {
+        return Some(found);
+    }
+    let sides = match (lock_of(&first, &second, all), lock_of(&second, &first, all)) {
+        (None, None)
+            if may_have_unseen_lock(&[case.job(first), case.job(second)].concat(), log) =>
+        {
+            return None;
+        }
+        (None, None) => return plain(mistake::NO_LOCK, second),
+        (Some(one), Some(other)) if one.name == other.name => [(first, one), (second, other)],
+        (Some(_), Some(_)) if case.changes_several_rows(second) => {
+            return plain(mistake::ROW_WITHOUT_LOCK, second);
+        }
+        (Some(one), Some(other)) => {
+            return plain(mistake::DIFFERENT_LOCKS, second)
+                .filter(|_| !one.is_of_rows && !other.is_of_rows);
+        }
+        // Only a copy's own lines, or its whole request, show that it has not even asked for the lock.
+        (one, _) => {
+            let bare = if one.is_none() { first } else { second };
+            let is_certain = log.observations.lines.has_any
+                || !log.traffic.calls.is_empty() && !may_have_unseen_lock(&case.job(bare), log);
+            return plain(mistake::NO_LOCK, bare).filter(|_| is_certain);
+        }
+    };
+    if sides.iter().any(|(update, lock)| second_hold(update, lock, all).is_some()) {
+        return None;
+    }
+    let [(holder, held), (next, taken)] =
+        if sides[0].1.from <= sides[1].1.from { sides } else { [sides[1], sides[0]] };
+    // A copy may print its line late.
+    if done(next.read) < taken.from && log.lock.granted_reader.is_none() {
+        return plain(mistake::READ_BEFORE_LOCK, next);
+    }
+    if done(next.read) > holder.committed() {
+        return plain(mistake::OLD_SNAPSHOT, next)
+            .filter(|_| next.snapshot.is_some_and(|it| it.sent < taken.from));
+    }
+    if held.is_released && held.until <= holder.commit.sent && held.until <= taken.from {
+        let is_at_exit = last_fault(log).is_some_and(|it| {
+            it.row == SIGTERM && it.copy == holder.copy() && it.began <= held.until
+        });
+        return plain(
+            if is_at_exit { mistake::RELEASE_AT_SIGTERM } else { mistake::EARLY_RELEASE },
+            holder,
+        );
+    }
+    let of_rival =
+        case.looks_first(holder, next, held).or_else(|| case.foreign_release(next, held, taken));
+    of_rival.or_else(|| plain(case.loss_of_lock(holder, held, taken)?, holder))
+}
+
+struct Case<'l> {
+    log: &'l Log,
+    roles: Roles,
+}
+
+impl<'l> Case<'l> {
+    /// Returns the requests of an update's job until its commit. They may begin with those of jobs that were refused.
+    fn job(&self, update: Update<'l>) -> Vec<&'l Exchange> {
+        let calls = self
+            .log
+            .traffic
+            .calls
+            .iter()
+            .filter(|it| it.copy == update.copy() && it.at <= update.read.sent);
+        let began = calls
+            .filter(|it| {
+                it.answer.map(|it| it.1).or(it.broken).is_none_or(|it| it > update.read.sent)
+            })
+            .map(|it| it.at)
+            .min();
+        let own = self
+            .log
+            .traffic
+            .exchanges
+            .iter()
+            .rev()
+            .skip_while(|it| !ptr::eq(*it, update.commit))
+            .filter(|it| it.copy == update.copy());
+        let is_of_last_job = |it: &Exchange| {
+            it.sent < update.read.sent && it.request.statement == update.write.request.statement
+        };
+        let mut all = Vec::from_iter(
+            own.take_while(|it| began.map_or(!is_of_last_job(it), |began| it.sent >= began)),
+        );
+        all.reverse();
+        all
+    }
+
+    fn autocommit(&self, update: Update<'l>) -> Option<Blame<'l>> {
+        let take =
+            self.job(update).into_iter().rfind(|it| self.roles.of(&it.request) == Role::Take)?;
+        let has_ended = take.ends_with_transaction()
+            && take.is_granted()
+            && take.reply.as_ref().is_some_and(|it| !it.is_in_transaction);
+        has_ended.then(|| Blame { cause: mistake::AUTOCOMMIT, update, shown: vec![take] })
+    }
+
+    /// Finds a job that has asked for a lock last without success.
+    fn failed_acquire(
+        &self,
+        update: Update<'l>,
+        pair: Pair<'l>,
+        all: &[Held],
+    ) -> Option<Blame<'l>> {
+        let rival = if update.copy() == pair.first.copy() { pair.second } else { pair.first };
+        // A leader asks by renewing.
+        let has_lock = lock_of(&update, &rival, all).is_some();
+        let name = |it| {
+            asked(it, Role::Take, &self.roles)
+                .or_else(|| asked(it, Role::Renewal, &self.roles).filter(|_| !has_lock))
+        };
+        let (mut last, mut next) = (BTreeMap::<_, BTreeMap<_, _>>::new(), None);
+        for (lock, ask) in self.job(update).into_iter().rev().filter_map(|it| Some((name(it)?, it)))
+        {
+            if next.replace(ask.sent).is_some_and(|next| done(ask) + SOON < next)
+                && !last.contains_key(&lock)
+            {
+                break;
+            }
+            last.entry(lock).or_default().entry(&ask.server).or_insert(ask);
+        }
+        let has_failed = |it: &&Exchange| it.reply.is_none() || !it.is_granted();
+        // The lock may have moved to another master, so the last server has to refuse as well as most.
+        let lost = last
+            .values()
+            .filter(|asks| 2 * asks.values().copied().filter(has_failed).count() > asks.len());
+        let ask = lost
+            .filter_map(|asks| asks.values().copied().max_by_key(|it| it.sent))
+            .find(has_failed)?;
+        // A waiter can also get its lock from a message of the server.
+        (ask.request.may_write()
+            || ask.request.statement.is_sql()
+            || done(ask) + SOON >= update.read.sent
+            || !self.log.observations.lines.has_any)
+            .then(|| Blame { cause: mistake::FAILED_ACQUIRE, update, shown: vec![ask] })
+    }
+
+    fn changes_several_rows(&self, update: Update<'l>) -> bool {
+        let writes = self.log.traffic.exchanges.iter().filter(|it| {
+            it.copy == update.copy() && it.request.statement == update.write.request.statement
+        });
+        let near = writes.filter(|it| {
+            it.sent + SOON >= update.read.sent && it.sent <= update.commit.sent + SOON
+        });
+        BTreeSet::from_iter(near.filter_map(|it| Some(it.request.data().first()?.name.clone())))
+            .len()
+            > 1
+    }
+
+    /// Finds a look at the lock that was out of date when its copy took the lock.
+    fn looks_first(&self, holder: Update<'l>, next: Update<'l>, held: &Held) -> Option<Blame<'l>> {
+        let look = |update| {
+            let job = self.job(update);
+            let takes = |it: &Exchange| {
+                it.request.may_write()
+                    && asked(it, Role::Take, &self.roles)
+                        .is_some_and(|it| it == held.name || self.log.observations.lines.has_any)
+            };
+            let (take, earlier) = job[..=job.iter().rposition(|it| takes(it))?].split_last()?;
+            let place = &take.request.accesses.first()?.place;
+            earlier
+                .iter()
+                .rev()
+                .take_while(|it| !takes(it))
+                .find(|it| it.request.accesses.iter().any(|it| !it.is_write && it.place == *place))
+                .copied()
+        };
+        let late = look(next).filter(|it| done(it) <= held.from)?;
+        Some(Blame {
+            cause: mistake::LOOK_THEN_TAKE,
+            update: next,
+            shown: look(holder).into_iter().chain([late]).collect(),
+        })
+    }
+
+    /// Finds the release of another copy that has freed the holder's lock, after a refusal.
+    fn foreign_release(&self, next: Update<'l>, held: &Held, taken: &Held) -> Option<Blame<'l>> {
+        let of_others =
+            || {
+                self.log.traffic.exchanges.iter().filter(|it| {
+                    it.copy != held.copy && (held.from..=taken.from).contains(&done(it))
+                })
+            };
+        let is_for =
+            |it: &Exchange, role| asked(it, role, &self.roles).as_ref() == Some(&held.name);
+        let mut releases = of_others().filter(|it| {
+            is_for(it, Role::Release)
+                && it.has_written()
+                && it.reply.as_ref().is_some_and(|it| it.rows != [["0"]])
+        });
+        releases.find_map(|release| {
+            let ask = of_others().rfind(|it| {
+                (it.copy, &it.server) == (release.copy, &release.server)
+                    && it.sent < release.sent
+                    && is_for(it, Role::Take)
+            })?;
+            (!ask.is_granted()).then(|| Blame {
+                cause: mistake::FOREIGN_RELEASE,
+                update: next,
+                shown: vec![ask, release],
+            })
+        })
+    }
+
+    /// The server has given the lock to the next copy. No lease outlasts a long delay, and a token cures no short lease.
+    fn loss_of_lock(&self, holder: Update<'l>, held: &Held, taken: &Held) -> Option<Cause> {
+        let (log, lasted) = (self.log, taken.from.saturating_since(held.from));
+        let has_lease = self
+            .job(holder)
+            .iter()
+            .any(|it| it.request.may_write() && self.roles.of(&it.request) == Role::Take);
+        let is_expired =
+            log.lock.last.lease().map_or(has_lease && lasted > SOON, |it| lasted >= it / 2);
+        let faults = Vec::from_iter(
+            log.run
+                .faults
+                .iter()
+                .filter(|it| {
+                    it.began_at.is_some_and(|at| at <= taken.from) && !log.is_hold_back(it)
+                })
+                .map(|it| &it.fault),
+        );
+        // A copy may also take itself for the holder without any grant.
+        if log.lock.last.ungranted > 0 && !has_lease || !is_expired && faults.is_empty() {
+            return None;
+        }
+        let is_delay =
+            |kind| matches!(kind, FaultKind::Pause | FaultKind::HoldMessage | FaultKind::Partition);
+        let is_everyday = log.plan.named().is_empty()
+            && faults.iter().all(|it| match it.action {
+                fencepost_faults::Action::ClockJump { by_nanos, .. } => {
+                    u128::from(by_nanos.unsigned_abs()) <= EVERYDAY.as_nanos()
+                }
+                _ => is_delay(it.kind()) && it.length.is_some_and(|it| it <= EVERYDAY),
+            });
+        Some(match is_expired && (is_everyday || faults.is_empty()) {
+            true => mistake::SHORT_LEASE,
+            false if self.ignores_token(holder) => mistake::UNCHECKED_TOKEN,
+            false => mistake::LOCK_LOST,
+        })
+    }
+
+    /// Whether the job gets a fencing token, and no write of its commit has it.
+    fn ignores_token(&self, update: Update<'l>) -> bool {
+        let (job, log) = (self.job(update), self.log);
+        if update.write.is_of_shop {
+            return log.lock.last.has_tokens && !log.observations.shop.has_token_on_order;
+        }
+        let is_token = |name: &str| TOKENS.iter().any(|it| name.to_lowercase().contains(it));
+        let counts_up = |it: &fencepost_protocols::Access| {
+            it.is_write
+                && !it.is_insert
+                && it
+                    .columns
+                    .iter()
+                    .any(|(name, value)| value.is_none() && (is_token(name) || is_token(&it.place)))
+        };
+        let (before, after) =
+            job.split_at(job.iter().position(|it| ptr::eq(*it, update.read)).unwrap_or_default());
+        let has_token = log.lock.last.has_tokens
+            || before.iter().flat_map(|it| &it.request.accesses).any(counts_up);
+        let mut writes = after
+            .iter()
+            .filter(|it| self.roles.of(&it.request) == Role::Write)
+            .map(|it| &it.request);
+        has_token && !writes.any(|it| it.is_opaque() || is_token(&it.text))
+    }
+}

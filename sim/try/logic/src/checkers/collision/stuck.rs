@@ -1,0 +1,279 @@
+//! Tells of a lock that stays: the job that has left it, and the job that waits.
+
+use std::time::Duration;
+
+use fencepost_product::{Act, Target};
+use fencepost_protocols::Ttl;
+use fencepost_search::table::{NO_ANSWER, SERVER_DOWN, SIGTERM};
+use fencepost_world::SimTime;
+use fencepost_world::history::Event;
+
+use super::locks::asked;
+use super::mistake::{self, Cause};
+use super::rows::{Collision, MOST_SHOWN, event, faults, killed_at, last_fault, of_job};
+use super::updates::done;
+use crate::lease::{Expiry, LONGEST_LEASE};
+use crate::log::{Exchange, Log};
+use crate::plan::{JobStep, Role, Roles};
+use crate::settings::Settings;
+use crate::time::size_in_words;
+
+/// What has happened to a lock since its last grant.
+struct Left<'l> {
+    take: &'l Exchange,
+    /// The last request for it that has not got it.
+    refused: &'l Exchange,
+    /// The holder's first release.
+    release: Option<&'l Exchange>,
+    /// The last renewal, if it is in the second half of the wait.
+    renewal: Option<&'l Exchange>,
+    /// The holder's last request for anything else, if that has no answer.
+    unanswered: Option<&'l Exchange>,
+    waited: Duration,
+}
+
+impl Collision {
+    /// `until` is the time at which the lock counted as stuck.
+    pub fn of_stuck_lock(until: SimTime, settings: &Settings, log: &Log) -> Option<Self> {
+        if last_fault(log).is_some_and(|it| it.row.name == SERVER_DOWN.name) {
+            return of_dead_server(until, settings, log);
+        }
+        let Some(left) = Left::find(until, log) else { return of_probe(settings, log) };
+        let (Left { take, refused, .. }, (cause, what)) = (&left, left.cause(log));
+        let mut own = Vec::from_iter(
+            [Some(*take), left.unanswered, left.release].into_iter().flatten().map(event),
+        );
+        own.extend(faults(take.copy, [take.sent, until], settings, log));
+        let mut other = vec![
+            event(refused),
+            (
+                until.max(done(refused)) + Duration::from_secs(1),
+                format!("(no lock for {})", size_in_words(left.waited)),
+            ),
+        ];
+        if let Some(renewal) = left.renewal {
+            let side = if renewal.copy == take.copy && cause != Some(mistake::RENEWED_BY_RIVALS) {
+                &mut own
+            } else {
+                &mut other
+            };
+            side.push((
+                done(renewal).min(refused.sent),
+                "(renews the lock again and again)".to_owned(),
+            ));
+        }
+        Some(Self::of_sides(
+            format!("Copy {} {what}.", take.copy + 1),
+            cause,
+            vec![(take, own), (refused, other)],
+            log,
+        ))
+    }
+}
+
+/// Returns the first requests of two copies after the death of a server, each with its server.
+fn of_dead_server(until: SimTime, settings: &Settings, log: &Log) -> Option<Collision> {
+    let (played, target) = (log.rounds.played.last()?, last_fault(log)?.row.target);
+    let servers = &settings.servers.facts.servers;
+    let dead = log.plan.rounds()?.workload.server_to_stop(target, servers)?;
+    let side = |copy: &usize| {
+        let later =
+            log.traffic.exchanges.iter().filter(|it| it.copy == *copy && it.sent >= played.began);
+        let own = later.filter(|it| servers.contains(&it.server) && !it.request.is_of_connection());
+        // A copy may fail at its connection, and send nothing.
+        let first = own
+            .clone()
+            .next()
+            .or_else(|| log.traffic.exchanges.iter().rfind(|it| it.copy == *copy))?;
+        let row = |it: &Exchange| (it.sent, format!("{}: {}", it.server, event(it).1));
+        Some((first, Vec::from_iter(own.take(MOST_SHOWN).filter(|it| it.sent < until).map(row))))
+    };
+    let mut sides = Vec::from_iter(played.probed.iter().take(2).filter_map(side));
+    sides.first_mut()?.1.insert(0, (played.began, format!("({dead} goes down)")));
+    let waited = size_in_words(until.saturating_since(played.healed?));
+    sides.last_mut()?.1.push((until, format!("(no work for {waited})")));
+    let summary = "The work stopped with one server down, although a majority was up.".to_owned();
+    Some(Collision::of_sides(summary, Some(mistake::NEEDS_ALL_SERVERS), sides, log))
+}
+
+/// Returns the job of the last round and one of its probe, if no request for a lock shows.
+fn of_probe(settings: &Settings, log: &Log) -> Option<Collision> {
+    let (played, jobs, rounds) = (log.rounds.played.last()?, &log.rounds.jobs, log.plan.rounds()?);
+    let unserved = played.unserved(jobs, &rounds.workload.kinds[rounds.list[played.entry].kind]);
+    let later = jobs.all.iter().rfind(|it| {
+        unserved.contains(&it.copy)
+            && it.began > played.began
+            && it.is_over
+            && it.work.is_none()
+            && !it.steps.is_empty()
+    });
+    let sides = Vec::from_iter(
+        [of_job(&jobs.all[played.job?], settings, log)?]
+            .into_iter()
+            .chain(later.and_then(|it| of_job(it, settings, log))),
+    );
+    let who = match unserved[..] {
+        [copy] if played.probed.len() > 1 => format!("copy {} no longer did its work", copy + 1),
+        _ => "the work on its data stopped".to_owned(),
+    };
+    Some(Collision::of_sides(
+        format!("After this job of copy {}, {who}.", played.copy + 1),
+        None,
+        sides,
+        log,
+    ))
+}
+
+impl<'l> Left<'l> {
+    /// Returns the lock that has been refused for the longest time since its last grant.
+    fn find(until: SimTime, log: &'l Log) -> Option<Self> {
+        let (roles, all) = (
+            log.roles(),
+            Vec::from_iter(log.traffic.exchanges.iter().filter(|it| it.sent <= until)),
+        );
+        let is_granted = |it: &Exchange| it.is_granted() && it.is_answered;
+        let is_of_other_job = |take: &Exchange, ask: &Exchange| {
+            ask.copy != take.copy
+                || log
+                    .traffic
+                    .calls
+                    .iter()
+                    .any(|it| it.copy == ask.copy && take.sent < it.at && it.at <= ask.sent)
+        };
+        let (mut grants, mut longest) =
+            (std::collections::BTreeMap::new(), None::<(Duration, &Exchange, &Exchange)>);
+        for (name, ask) in all.iter().filter_map(|it| Some((asked(it, Role::Take, &roles)?, *it))) {
+            let take: Option<&Exchange> = grants.get(&(name.clone(), &ask.server)).copied();
+            match take.filter(|_| !is_granted(ask)) {
+                None => grants.extend(is_granted(ask).then_some(((name, &ask.server), ask))),
+                Some(take) if is_of_other_job(take, ask) && ask.done.is_some() => {
+                    let waited = if ask.is_answered { done(ask) } else { until }
+                        .saturating_since(done(take));
+                    longest = longest.filter(|it| it.0 >= waited).or(Some((waited, take, ask)));
+                }
+                Some(_) => {}
+            }
+        }
+        // A short wait is the usual work of a lock.
+        let since = last_fault(log).map(|it| it.began).filter(|it| *it < until);
+        let (waited, take, refused) = longest
+            .filter(|it| since.is_none_or(|since| 2 * it.0 > until.saturating_since(since)))?;
+        let name = asked(take, Role::Take, &roles);
+        let later = || {
+            all.iter().copied().filter(|it| it.sent > take.sent && it.sent <= done(take) + waited)
+        };
+        let is_for =
+            |it: &Exchange, role| it.server == take.server && asked(it, role, &roles) == name;
+        // The job ends when its copy asks for the lock again.
+        let job =
+            || later().filter(|it| it.copy == take.copy).take_while(|it| !is_for(it, Role::Take));
+        let work = job().filter(|it| {
+            !matches!(roles.of(&it.request), Role::Take | Role::Renewal | Role::Release)
+                && !it.request.is_of_connection()
+        });
+        let is_silenced = |it: &Exchange| {
+            last_fault(log).is_some_and(|hit| hit.row == NO_ANSWER && it.sent >= hit.began)
+        };
+        Some(Self {
+            take,
+            refused,
+            release: job().find(|it| is_for(it, Role::Release)),
+            renewal: later().rfind(|it| {
+                is_for(it, Role::Renewal) && it.has_written() && it.sent > take.sent + waited / 2
+            }),
+            unanswered: work.into_iter().find(|it| it.reply.is_none() || is_silenced(it)),
+            waited,
+        })
+    }
+
+    /// Whether the holder waits for an answer. After a time-out, a client closes its connection.
+    fn still_waits(&self, log: &Log) -> bool {
+        let Some(call) = self.unanswered else { return false };
+        let (mut client, end) = (None, done(self.take) + self.waited);
+        !log.run.history.records().iter().take_while(|it| it.at < end).any(|record| {
+            match record.event {
+                Event::Connecting { connection, .. } if connection == call.connection => {
+                    client = Some(record.node);
+                    false
+                }
+                Event::Closed(connection) => {
+                    connection == call.connection && client == Some(record.node)
+                }
+                _ => false,
+            }
+        })
+    }
+
+    /// Returns the mistake, and what the holder has done.
+    fn cause(&self, log: &Log) -> (Option<Cause>, &'static str) {
+        let (request, roles) = (&self.take.request, log.roles());
+        let hit = last_fault(log)
+            .filter(|it| it.copy == self.take.copy && it.row.target == Target::Client)
+            .map(|it| it.row);
+        let is_dead = hit
+            .is_some_and(|it| matches!(it.act, Act::Kill | Act::PowerLoss) || !it.then.is_empty());
+        let of_place = |it: &&Exchange| Roles::place_of(&it.request) == Roles::place_of(request);
+        let mut renewals = log
+            .traffic
+            .exchanges
+            .iter()
+            .filter(of_place)
+            .filter(|it| roles.of(&it.request) == Role::Renewal);
+        // The stuck item may never get that far in this run.
+        let kinds = log.plan.rounds().map_or(&[][..], |it| &it.workload.kinds);
+        let is_second_step = |it: &[JobStep]| {
+            it[0].id.shape == request.shape() && it[1].id.request.to_lowercase().contains("expire")
+        };
+        let sets_expiry_later = renewals
+            .any(|it| it.request.accesses.iter().any(|it| it.ttl.is_some()))
+            || kinds.iter().any(|it| it.steps.windows(2).any(is_second_step));
+        let ttl = request.accesses.first().and_then(|it| it.ttl);
+        let expires = matches!(ttl, Some(Ttl::After(it)) if it <= LONGEST_LEASE);
+        let lacks_expiry = request.may_write()
+            && !expires
+            && self.renewal.is_none()
+            && (self.waited >= LONGEST_LEASE
+                || log.lock.last.expiry == Expiry::Never
+                || !request.is_script() && !request.statement.is_sql());
+        let releases_usually = roles.by_shape.values().any(|it| *it == Role::Release)
+            || request.statement.is_sql()
+            || expires && self.renewal.is_none();
+        let (cause, what) = match (self.renewal, self.release) {
+            _ if hit == Some(SIGTERM) && killed_at(log).is_some() => {
+                (mistake::KILLED_WITH_LOCK, "still had its lock when SIGKILL came")
+            }
+            _ if hit == Some(SIGTERM) => {
+                (mistake::EXIT_WITH_LOCK, "ended after SIGTERM, and left its lock behind")
+            }
+            (_, None) if hit.is_none_or(|it| it == NO_ANSWER) && self.still_waits(log) => (
+                mistake::NO_TIMEOUT,
+                "waited for an answer without end, and kept its lock meanwhile",
+            ),
+            (Some(renewal), _) if is_dead || renewal.copy != self.take.copy => (
+                mistake::RENEWED_BY_RIVALS,
+                "left its lock behind, and each refused request renewed it",
+            ),
+            (Some(_), Some(_)) => {
+                (mistake::ENDLESS_RENEWAL, "failed to release its lock, and went on renewing it")
+            }
+            _ if lacks_expiry && ttl.is_none() && sets_expiry_later => {
+                (mistake::LATE_EXPIRY, "took the lock, and did not get to set its expiry")
+            }
+            _ if lacks_expiry && hit.is_some() => {
+                (mistake::NO_EXPIRY, "left its lock behind, and that lock did not expire")
+            }
+            _ if is_dead && request.statement.is_sql() => (
+                mistake::SILENT_SESSION,
+                "went silent, and the server kept its session with the lock",
+            ),
+            (_, None) if self.take.ends_with_transaction() => {
+                (mistake::OPEN_TRANSACTION, "left its transaction open, and so kept its lock")
+            }
+            (_, None) if !is_dead && releases_usually => {
+                (mistake::SKIPPED_RELEASE, "never released its lock")
+            }
+            _ => return (None, "was the last to get the lock"),
+        };
+        (Some(cause), what)
+    }
+}

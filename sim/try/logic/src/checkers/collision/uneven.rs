@@ -1,0 +1,250 @@
+//! Tells of a job that has made a part of its writes, has made them twice, or has ignored that one of them failed.
+
+use std::collections::BTreeMap;
+use std::ptr;
+
+use fencepost_protocols::Statement;
+use fencepost_world::SimTime;
+
+use super::mistake::{self, Mistake};
+use super::rows::{Collision, Events, MOST_SHOWN, event, faults, last_fault, of_job, rows, side};
+use super::updates::{commits, done};
+use crate::log::{AT_ONCE, Exchange, Job, Log, Played};
+use crate::plan::{Role, Writes};
+use crate::settings::Settings;
+
+/// Whether the job of a round has committed some of its writes, and fewer or more than usual.
+pub fn is_uneven(played: &Played, log: &Log) -> bool {
+    let is_half = halves(played, log)
+        .is_some_and(|(done, _)| done.iter().any(|it| log.roles().of(&it.request) == Role::Write));
+    is_half || repeated(played.copy, played.began, log).is_some()
+}
+
+/// Returns the writes that the job of a round has committed, and those that a whole job has besides.
+fn halves<'l>(played: &Played, log: &'l Log) -> Option<(Vec<&'l Exchange>, Vec<&'l Exchange>)> {
+    let (jobs, roles) = (&log.rounds.jobs, log.roles());
+    let writes = |job: &Job| {
+        let committed = log.traffic.committed_among(job.exchanges.iter().copied());
+        Vec::from_iter(
+            committed
+                .iter()
+                .map(|it| &log.traffic.exchanges[it.0])
+                .filter(|it| matches!(roles.of(&it.request), Role::Write | Role::SideWrite)),
+        )
+    };
+    let (own, kind) = (&jobs.all[played.job?], log.plan.rounds()?.list[played.entry].kind);
+    let (done, mut missing) = (writes(own), writes(jobs.done(kind).find(|it| !ptr::eq(*it, own))?));
+    for write in &done {
+        missing
+            .iter()
+            .position(|it| it.request.shape() == write.request.shape())
+            .map(|it| missing.remove(it));
+    }
+    (!done.is_empty() && !missing.is_empty()).then_some((done, missing))
+}
+
+/// Returns a write and its commit at a fault, and the same two again. The copy has read nothing in between that showed the first.
+fn repeated(copy: usize, fault: SimTime, log: &Log) -> Option<[&Exchange; 4]> {
+    let own = Vec::from_iter(
+        commits(log).into_iter().filter(|it| it.0.copy == copy && done(it.1) >= fault),
+    );
+    let (first, commit) = *own.iter().find(|it| it.1.sent <= fault + AT_ONCE)?;
+    let (again, next) = *own
+        .iter()
+        .find(|it| it.0.sent > commit.sent && it.0.request.statement == first.request.statement)?;
+    let roles = log.roles();
+    let mut between = log
+        .traffic
+        .exchanges
+        .iter()
+        .filter(|it| it.copy == copy && commit.sent < it.sent && it.sent < again.sent);
+    let is_same_job = !between
+        .any(|it| matches!(roles.of(&it.request), Role::Take | Role::Release) && !it.locks_rows())
+        && !log
+            .traffic
+            .calls
+            .iter()
+            .any(|it| it.copy == copy && commit.sent < it.at && it.at <= again.sent);
+    let is_retry = again.connection != first.connection
+        && (again.request.text == first.request.text
+            || !log.traffic.calls.is_empty()
+            || again.sent <= fault + 10 * AT_ONCE);
+    (is_same_job && is_retry).then_some([first, commit, again, next])
+}
+
+impl Collision {
+    pub fn of_repeated_write(settings: &Settings, log: &Log) -> Option<Self> {
+        let hit = last_fault(log).filter(|it| {
+            it.row.then.is_empty()
+                && !matches!(
+                    it.row.act,
+                    fencepost_product::Act::Kill | fencepost_product::Act::PowerLoss
+                )
+        })?;
+        let mut all = repeated(hit.copy, hit.began, log)?.to_vec();
+        all.dedup_by(|one, next| ptr::eq(*one, *next));
+        let events = all
+            .iter()
+            .map(|it| event(it))
+            .chain(faults(hit.copy, [hit.began; 2], settings, log))
+            .collect();
+        let summary = format!(
+            "Copy {} got no answer in time, and sent `{}` again. Both took effect.",
+            hit.copy + 1,
+            all[0].request.statement.name
+        );
+        Some(Self::of_sides(summary, Some(mistake::REPEATED_WRITE), vec![(all[0], events)], log))
+    }
+
+    /// Finds a conditional write that a rival has made fail, and whose job has then committed its next write.
+    pub fn of_unchecked_write(since: SimTime, log: &Log) -> Option<Self> {
+        let (all, roles) = (commits(log), log.roles());
+        let is_refused = |it: &&Exchange| {
+            done(it) >= since
+                && it.request.may_write()
+                && it.has_succeeded()
+                && !it.has_written()
+                && roles.of(&it.request) == Role::Write
+        };
+        log.traffic.exchanges.iter().filter(is_refused).find_map(|refused| {
+            let place = |it: &Exchange| it.request.accesses.first().map(|it| it.place.clone());
+            let next = log
+                .traffic
+                .exchanges
+                .iter()
+                .find(|it| it.connection == refused.connection && it.sent > refused.sent)?;
+            let own = all.iter().find(|it| {
+                ptr::eq(it.0, next)
+                    && place(next) != place(refused)
+                    && roles.of(&next.request) == Role::Write
+            })?;
+            let rival = all.iter().rfind(|it| {
+                it.0.copy != refused.copy
+                    && done(it.1) <= done(refused)
+                    && it.0.request.data() == refused.request.data()
+            })?;
+            let events = |mut requests: Vec<&Exchange>| {
+                requests.dedup_by(|one, next| ptr::eq(*one, *next));
+                requests.into_iter().map(event).collect()
+            };
+            let summary = format!(
+                "`{}` of copy {} changed nothing, and the job committed `{}` all the same.",
+                refused.request.statement.name,
+                refused.copy + 1,
+                next.request.statement.name
+            );
+            let sides = vec![
+                (refused, events(vec![refused, own.0, own.1])),
+                (rival.0, events(vec![rival.0, rival.1])),
+            ];
+            Some(Self::of_sides(summary, Some(mistake::UNCHECKED_WRITE), sides, log))
+        })
+    }
+
+    /// Returns the job of a round, if its fault has cut it off between two commits.
+    pub fn of_half_job(played: &Played, settings: &Settings, log: &Log) -> Option<Self> {
+        let (done, missing) = halves(played, log)?;
+        let mut events: Events =
+            done.iter().rev().take(MOST_SHOWN).rev().map(|it| event(it)).collect();
+        events.extend(faults(played.copy, [played.began; 2], settings, log));
+        events.extend(
+            missing
+                .iter()
+                .take(MOST_SHOWN)
+                .map(|it| (played.ended, format!("(not written: {})", it.request.statement.name))),
+        );
+        let (last, next) = (*done.last()?, missing[0]);
+        // No transaction spans two servers, or a queue and the work on its message.
+        let is_apart = last.server != next.server
+            || last.request.statement.name.to_lowercase().contains("pop");
+        let summary = format!(
+            "Copy {} committed `{}`, and never the `{}` that belongs to it.",
+            played.copy + 1,
+            last.request.statement.name,
+            next.request.statement.name
+        );
+        Some(Self::of_sides(
+            summary,
+            Some(if is_apart { mistake::TWO_SERVERS } else { mistake::NO_TRANSACTION }),
+            vec![(last, events)],
+            log,
+        ))
+    }
+
+    /// Returns the two jobs of a round that fits no mistake.
+    pub fn of_round(played: &Played, settings: &Settings, log: &Log) -> Option<Self> {
+        let jobs = &log.rounds.jobs;
+        let rival =
+            [false, true].into_iter().find_map(|it| played.rivals(jobs, it, played.ended).next());
+        let own = of_job(&jobs.all[played.job?], settings, log)?;
+        let sides =
+            Vec::from_iter([own].into_iter().chain(rival.and_then(|it| of_job(it, settings, log))));
+        let copies =
+            Vec::from_iter(sides.iter().map(|it| format!("copy {}", it.0.copy + 1))).join(" and ");
+        Some(Self::of_sides(
+            format!("The data was wrong after this work of {copies}."),
+            None,
+            sides,
+            log,
+        ))
+    }
+
+    /// Returns the order of which a copy has committed only a part, if the only fault of the run has cut it off there.
+    pub fn of_half_order(settings: &Settings, log: &Log) -> Option<Self> {
+        let ([made], baseline) = (&log.made[..], &log.plan.series()?.baseline) else { return None };
+        let step = &log.steps[made.step];
+        let (begins, all) = (made.began + made.attempt.moment.delay, commits(log));
+        let mut order =
+            baseline.writes.as_ref().map_or_else(|| usual_writes(&all), Writes::statements);
+        // The commands of a lock are no part of an order.
+        let keys = log.lock_keys();
+        let of_lock = log
+            .traffic
+            .exchanges
+            .iter()
+            .map(|it| &it.request)
+            .filter(|it| it.accesses.first().is_some_and(|it| keys.contains(&*it.place)));
+        of_lock.for_each(|lock| order.retain(|it| **it != lock.statement));
+        let own = all
+            .iter()
+            .filter(|it| it.0.copy == step.copy && order.contains(&&it.0.request.statement));
+        let (before, after): (Vec<&(&Exchange, &Exchange)>, Vec<_>) =
+            own.partition(|it| it.1.sent <= begins);
+        // Each whole order has each write once.
+        let half = &before[before.len() - before.len().checked_rem(order.len())?..];
+        let is_rest = |it: &&(&Exchange, &Exchange)| {
+            half.iter().all(|known| known.0.request.statement != it.0.request.statement)
+        };
+        let (last, _) = half.last().filter(|_| !after.first().is_some_and(is_rest))?;
+        let mut events: Events = half
+            .iter()
+            .rev()
+            .take(MOST_SHOWN)
+            .map(|it| (it.0.sent, it.0.request.text.clone()))
+            .collect();
+        events.extend(faults(step.copy, [made.began, begins], settings, log));
+        let missing =
+            order.iter().find(|it| half.iter().all(|known| known.0.request.statement != ***it))?;
+        Some(Self {
+            summary: format!(
+                "Copy {} committed a part of an order, and never sent `{}`.",
+                step.copy + 1,
+                missing.name
+            ),
+            read: None,
+            write: last.request.text.clone(),
+            mistake: Some(Mistake::NoTransaction),
+            fix: Some(mistake::NO_TRANSACTION.fix),
+            sides: vec![side(last, log)],
+            rows: rows(&[events], None),
+        })
+    }
+}
+
+/// Returns the writes that all orders of a run have, or all but one.
+fn usual_writes<'l>(commits: &[(&'l Exchange, &Exchange)]) -> Vec<&'l Statement> {
+    let mut counts = BTreeMap::<_, usize>::new();
+    commits.iter().for_each(|it| *counts.entry(&it.0.request.statement).or_default() += 1);
+    let most = counts.values().copied().max().unwrap_or_default();
+    counts.into_iter().filter(|it| it.1 + 1 >= most).map(|it| it.0).collect()
+}

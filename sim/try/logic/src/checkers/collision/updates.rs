@@ -1,0 +1,226 @@
+//! Finds two copies that have read the same value, and have both written afterwards.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use fencepost_protocols::Access;
+use fencepost_world::SimTime;
+
+use super::rows::value;
+use crate::log::{Exchange, Log};
+use crate::plan::Role;
+
+/// A write rests on one of so many earlier requests of its copy.
+const MOST_EARLIER: usize = 200;
+
+/// A read, and a committed write of the same copy to the same data.
+#[derive(Clone, Copy, Debug)]
+pub struct Update<'l> {
+    pub read: &'l Exchange,
+    pub write: &'l Exchange,
+    /// The part of the write that changes this data.
+    pub access: &'l Access,
+    /// The write itself if it is in no transaction.
+    pub commit: &'l Exchange,
+    /// The first read of the transaction, if that is an earlier one.
+    pub snapshot: Option<&'l Exchange>,
+}
+
+impl Update<'_> {
+    pub const fn copy(&self) -> usize {
+        self.write.copy
+    }
+
+    pub fn committed(&self) -> SimTime {
+        done(self.commit)
+    }
+
+    fn has_same_read(&self, other: &Self) -> bool {
+        let seen = |it: &Self| {
+            Some((&it.read.request.text, &it.read.request.secrets, &it.read.reply.as_ref()?.rows))
+        };
+        seen(self).is_some() && seen(self) == seen(other)
+    }
+
+    /// Whether it has missed an update of the same row, although the two reads differ: by a `JOIN`, a token or their columns.
+    fn undoes(&self, earlier: &Self) -> bool {
+        let (own, other) = (self.access, earlier.access);
+        let has_same_column =
+            own.columns.iter().any(|it| other.columns.iter().any(|other| other.0 == it.0));
+        let is_same_row =
+            !own.is_insert && !other.is_insert && own.filter == other.filter && has_same_column;
+        let rests_on_read = self.overwrites() || self.read.request.accesses.len() > 1;
+        is_same_row
+            && rests_on_read
+            && self.read.reply.is_some()
+            && done(self.read) < earlier.committed()
+    }
+
+    /// Whether it sets a value that the program has computed. The server computes `n = n - 1` from the newest row.
+    fn overwrites(&self) -> bool {
+        let is_number_from_read = |(column, written): &(String, Option<String>)| {
+            let read = value(self.read, column);
+            read.zip(written.as_ref())
+                .is_some_and(|(read, it)| read != it && it.parse::<i64>().is_ok())
+        };
+        let columns = &self.access.columns;
+        !self.access.is_insert
+            && (columns.iter().all(|it| it.1.is_some()) || columns.iter().any(is_number_from_read))
+    }
+}
+
+pub fn done(exchange: &Exchange) -> SimTime {
+    exchange.done.unwrap_or(exchange.sent)
+}
+
+/// Two updates from the same value. The read of `second` has missed the write of `first`.
+#[derive(Clone, Copy, Debug)]
+pub struct Pair<'l> {
+    pub first: Update<'l>,
+    pub second: Update<'l>,
+}
+
+impl Pair<'_> {
+    pub fn begins(&self) -> SimTime {
+        let [first, second] =
+            [self.first, self.second].map(|it| it.snapshot.unwrap_or(it.read).sent);
+        first.min(second)
+    }
+
+    pub fn ends(&self) -> SimTime {
+        self.second.committed()
+    }
+
+    /// Whether the second write rests on its read alone.
+    pub fn is_decided_by_client(&self) -> bool {
+        self.second.overwrites() || self.second.access.is_insert
+    }
+
+    /// Of several pairs of the same two requests, the lowest one is the likeliest cause.
+    pub fn rank(&self) -> u8 {
+        match (self.second.overwrites(), self.second.access.is_insert) {
+            (true, _) => 0,
+            (_, true) => 1,
+            _ => 2,
+        }
+    }
+}
+
+/// Returns each write of data that has taken effect, with the request that has committed it. They are in that order.
+pub fn commits(log: &Log) -> Vec<(&Exchange, &Exchange)> {
+    committed(log)
+        .into_iter()
+        .map(|(write, commit)| (&log.traffic.exchanges[write], commit))
+        .collect()
+}
+
+fn committed(log: &Log) -> Vec<(usize, &Exchange)> {
+    let (mut all, keys) = (log.traffic.committed(), log.lock_keys());
+    let roles = log.roles();
+    all.retain(|(place, _)| {
+        let Exchange { request, reply, .. } = &log.traffic.exchanges[*place];
+        // fencepost reads no body of HTTP, so all its reads would seem to have the same value.
+        reply.as_ref().is_none_or(|it| it.status.is_none())
+            && matches!(roles.of(request), Role::Write | Role::SideWrite)
+            && request
+                .accesses
+                .iter()
+                .any(|it| it.is_write && (request.statement.is_sql() || !keys.contains(&*it.place)))
+    });
+    all
+}
+
+/// Returns all pairs in the order of their ends.
+pub fn pairs(log: &Log) -> Vec<Pair<'_>> {
+    let (mut all, mut by_place) = (Vec::new(), BTreeMap::<_, Vec<Update<'_>>>::new());
+    let keys = log.lock_keys();
+    for (write, commit) in committed(log) {
+        for second in updates(log, &keys, write, commit) {
+            let earlier = by_place.entry(&second.access.place).or_default();
+            let since_snapshot = earlier.iter().rev().take_while(|it| {
+                it.committed() >= second.snapshot.map_or(done(second.read), |it| it.sent)
+            });
+            let rivals = since_snapshot.filter(|it| {
+                it.copy() != second.copy()
+                    && (it.access.is_insert || may_be_same_rows(it.access, second.access))
+            });
+            let missed = rivals
+                .clone()
+                .find(|it| it.has_same_read(&second))
+                .or_else(|| rivals.filter(|it| second.undoes(it)).last());
+            all.extend(missed.map(|first| Pair { first: *first, second }));
+            earlier.push(second);
+        }
+    }
+    all
+}
+
+/// Returns the reads on which a write may rest: the last one of each statement.
+fn updates<'l>(
+    log: &'l Log,
+    keys: &BTreeSet<&str>,
+    place: usize,
+    commit: &'l Exchange,
+) -> Vec<Update<'l>> {
+    let (write, mut all) = (&log.traffic.exchanges[place], Vec::<Update<'_>>::new());
+    let own = |until: usize| {
+        let earlier = log.traffic.exchanges[..until].iter().enumerate().rev();
+        earlier.filter(|it| it.1.copy == write.copy).take(MOST_EARLIER)
+    };
+    // The same statement for the same row has ended the last job of this connection.
+    let job = own(place).take_while(|(_, it)| {
+        let is_other_row = !write.request.accesses.iter().any(|it| it.is_insert)
+            && it.request.accesses.first().zip(write.request.accesses.first()).is_some_and(
+                |(one, other)| one.place != other.place || !may_be_same_rows(one, other),
+            );
+        it.connection != write.connection
+            || it.request.statement != write.request.statement
+            || is_other_row
+    });
+    for (at, read) in job.filter(|it| it.1.has_succeeded()) {
+        let mut written = write.request.accesses.iter().filter(|it| {
+            it.is_write && (write.request.statement.is_sql() || !keys.contains(&*it.place))
+        });
+        let access = written
+            .find(|written| read.request.accesses.iter().any(|it| is_changed_by(it, written)));
+        let is_new = all.iter().all(|it| it.read.request.statement != read.request.statement);
+        if let Some(access) = access.filter(|_| is_new) {
+            let is_open = |it: &Exchange| it.reply.as_ref().is_some_and(|it| it.is_in_transaction);
+            let before = own(at).map(|it| it.1).filter(|it| it.connection == read.connection);
+            let reads = before
+                .take_while(|it| is_open(it) && is_open(read))
+                .filter(|it| takes_snapshot(it));
+            all.push(Update {
+                read,
+                write,
+                access,
+                commit,
+                snapshot: reads.last().filter(|_| takes_snapshot(read)),
+            });
+        }
+    }
+    // A new row changes a read of its own table for sure, and a join only if the other table has a partner.
+    all.sort_by_key(|it| it.access.is_insert && it.read.request.accesses.len() > 1);
+    all
+}
+
+/// A read that locks its rows sees the newest ones. PostgreSQL takes its snapshot before it waits for an advisory lock.
+fn takes_snapshot(exchange: &Exchange) -> bool {
+    exchange.request.accesses.iter().any(|it| !it.is_write && !it.locks_rows)
+        || exchange.request.locks.iter().any(|it| it.function.starts_with("pg_"))
+}
+
+fn is_changed_by(read: &Access, write: &Access) -> bool {
+    let is_any = |it: &Access| it.columns.is_empty() || it.columns.iter().any(|it| it.0 == "*");
+    let has_same_column =
+        write.columns.iter().any(|written| read.columns.iter().any(|it| it.0 == written.0));
+    !read.is_write
+        && read.place == write.place
+        && may_be_same_rows(read, write)
+        && (write.is_insert || is_any(read) || is_any(write) || has_same_column)
+}
+
+fn may_be_same_rows(one: &Access, other: &Access) -> bool {
+    one.filter
+        .iter()
+        .all(|one| other.filter.iter().all(|other| one.0 != other.0 || one.1 == other.1))
+}

@@ -1,0 +1,342 @@
+//! Counts what a pass rests on, and finds a load that has shown nothing.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use fencepost_protocols::{Purpose, Request, Unreadable};
+
+use super::findings::{Doubt, Evidence, doubt};
+use crate::log::{End, Log};
+use crate::settings::Settings;
+
+/// HTTP's first status for a redirect, its first for a refusal, and its first for a failure of the server.
+const REDIRECTED: u16 = 300;
+const REFUSED: u16 = 400;
+const FAILED: u16 = 500;
+
+pub fn evidence(settings: &Settings, log: &Log) -> Evidence {
+    let mut requests: BTreeMap<String, BTreeMap<u16, u64>> = BTreeMap::new();
+    for call in &log.traffic.calls {
+        if let Some((status, _)) = call.answer {
+            let own = requests.entry(settings.copies[call.copy].clone()).or_default();
+            *own.entry(status).or_default() += 1;
+        }
+    }
+    let (mut writes, mut meetings, mut writers) = (0, 0, BTreeMap::new());
+    let keys = log.lock_keys();
+    let committed = log.traffic.committed().into_iter().map(|it| &log.traffic.exchanges[it.0]);
+    for exchange in committed.filter(|it| !written_data(&it.request, &keys).is_empty()) {
+        let mut has_met = false;
+        for access in exchange.request.accesses.iter().filter(|it| !keys.contains(&*it.place)) {
+            // A new row is one that the other copies have not written.
+            let data = (&access.place, if access.is_insert { &[][..] } else { &access.filter[..] });
+            let whole = (&access.place, &[][..]);
+            has_met |= [data, whole]
+                .iter()
+                .any(|it| writers.get(it).is_some_and(|it| *it != exchange.copy));
+            if access.is_write {
+                writers.insert(data, exchange.copy);
+            }
+        }
+        writes += 1;
+        meetings += u64::from(has_met);
+    }
+    Evidence {
+        requests,
+        writes,
+        meetings,
+        faults: (log.made.iter().filter(|it| it.has_target()).count() + log.rounds.played.len())
+            as u64,
+    }
+}
+
+/// Returns the places and columns that a write changes, without the locks. The name of a procedure or a script stands for
+/// the data that it does not name.
+fn written_data<'r>(request: &'r Request, lock_keys: &BTreeSet<&str>) -> Vec<(&'r str, &'r str)> {
+    let written = request.accesses.iter().filter(|it| it.is_write);
+    if !request.statement.is_sql() && request.statement.purpose != Purpose::Write {
+        return Vec::new();
+    }
+    if names_no_data(request) {
+        return vec![(&request.statement.name, "")];
+    }
+    let mut all = Vec::new();
+    for access in written.filter(|it| request.statement.is_sql() || !lock_keys.contains(&*it.place))
+    {
+        let columns = access.columns.iter().filter(|_| !access.is_insert).map(|it| &*it.0);
+        all.extend(columns.chain([""]).map(|it| (&*access.place, it)));
+    }
+    all
+}
+
+fn names_no_data(write: &Request) -> bool {
+    write.accesses.iter().all(|it| !it.is_write)
+}
+
+pub fn doubts(settings: &Settings, log: &Log, evidence: &Evidence) -> Vec<Doubt> {
+    [
+        refused(evidence),
+        cut_off(settings, log),
+        unreadable(settings, log)
+            .or_else(|| uncommitted(settings, log, evidence))
+            .or_else(|| unwritten(log, evidence))
+            .or_else(|| unsold(log)),
+    ]
+    .into_iter()
+    .flatten()
+    .collect()
+}
+
+fn refused(Evidence { requests, writes, .. }: &Evidence) -> Option<Doubt> {
+    let listed = |statuses: Vec<&u16>| {
+        let distinct = BTreeSet::from_iter(statuses);
+        Vec::from_iter(distinct.iter().map(ToString::to_string)).join(" or ")
+    };
+    let all = Vec::from_iter(requests.values().flat_map(BTreeMap::keys));
+    // A redirect can confirm an order, or lead to the login.
+    let least = if *writes == 0 { REDIRECTED } else { REFUSED };
+    if !all.is_empty() && all.iter().all(|it| **it >= least) {
+        return Some(doubt(
+            format!("All requests of the load were answered with {}.", listed(all)),
+            "Let the load send requests that the program accepts. `--date` sets the day of the run.",
+        ));
+    }
+    // A copy that always loses the race may rightly refuse all its requests.
+    let (copy, statuses) =
+        requests.iter().find(|it| it.1.keys().all(|status| *status >= FAILED))?;
+    Some(doubt(
+        format!("{copy} answered each request with {}.", listed(statuses.keys().collect())),
+        "Read its output, and correct the cause.",
+    ))
+}
+
+fn cut_off(settings: &Settings, log: &Log) -> Option<Doubt> {
+    let next_step = match settings.limit_follows_lease {
+        true => "Let the load end within 10 minutes, or set a longer `--limit`.",
+        false => "Raise `--limit`, or let the load end earlier.",
+    };
+    // The other ends have doubts of their own. A series ends its load once the copies are stuck.
+    let is_cut = log.traffic.is_load_cut_off && matches!(log.span.end, End::Calm | End::Limit);
+    (is_cut && log.plan.series().is_none() && log.rounds.played.is_empty())
+        .then(|| doubt("The run ended before its load did.", next_step))
+}
+
+/// A fault has to meet each write of the data. A server in a protocol of its own may only keep the lock.
+fn unreadable(settings: &Settings, log: &Log) -> Option<Doubt> {
+    let is_data_there = settings.has_verify && !log.observations.shop.is_used;
+    let is_foreign = |it: Unreadable| matches!(it, Unreadable::Http2 | Unreadable::UnknownProtocol);
+    let (server, why) =
+        log.traffic.unreadable.iter().find(|it| is_data_there && !is_foreign(it.1))?;
+    Some(doubt(
+        format!("fencepost cannot read the requests to `{server}`: {why}."),
+        "Turn off TLS and zstd for this server under test.",
+    ))
+}
+
+/// The orders can all roll back or match no row while a lease row, a token or a log is committed.
+fn uncommitted(settings: &Settings, log: &Log, evidence: &Evidence) -> Option<Doubt> {
+    if !settings.has_verify || log.observations.shop.is_used || !has_whole_traffic(log) {
+        return None;
+    }
+    let (exchanges, keys) = (&log.traffic.exchanges, log.lock_keys());
+    let committed =
+        Vec::from_iter(log.traffic.committed().iter().map(|it| &exchanges[it.0].request));
+    let data = BTreeSet::from_iter(committed.iter().flat_map(|it| written_data(it, &keys)));
+    let statements = BTreeSet::from_iter(committed.iter().map(|it| &it.statement));
+    let is_verified = |request: &Request| {
+        request.accesses.iter().any(|it| {
+            it.is_write && request.statement.is_sql() && log.host.verify_words.contains(&it.place)
+        })
+    };
+    let has_verified_write = committed.iter().any(|it| is_verified(it));
+    // A health check may roll its write back on purpose.
+    let may_be_order =
+        |request: &&Request| !has_verified_write || is_verified(request) || names_no_data(request);
+    let mut undone = BTreeMap::<_, u64>::new();
+    for request in
+        exchanges.iter().filter(|it| it.has_written()).map(|it| &it.request).filter(may_be_order)
+    {
+        if !statements.contains(&request.statement)
+            && written_data(request, &keys).iter().any(|it| !data.contains(it))
+        {
+            *undone.entry(&request.statement).or_default() += 1;
+        }
+    }
+    // Each fault, and the end of the run, can undo a rare write once.
+    let by_chance = if evidence.writes == 0 { 0 } else { evidence.faults + 1 };
+    let cause = match undone.into_iter().find(|it| it.1 > by_chance) {
+        Some((statement, _)) => format!(
+            "No `{}` took effect: the copies rolled it back or never committed it.",
+            statement.name
+        ),
+        None if has_verified_write
+            || committed.iter().any(|it| it.statement.is_sql() && names_no_data(it)) =>
+        {
+            return None;
+        }
+        None => {
+            let in_vain =
+                exchanges.iter().find(|it| it.has_succeeded() && is_verified(&it.request))?;
+            format!(
+                "No `{}` took effect, and no other write to a table that `--verify` reads.",
+                in_vain.request.statement.name
+            )
+        }
+    };
+    Some(doubt(
+        cause,
+        "Check that the program commits its orders, and that `--setup` creates all that they need.",
+    ))
+}
+
+/// Whether `--verify` takes its data only from servers whose traffic fencepost reads.
+pub fn sees_data(log: &Log) -> bool {
+    log.host.verify_reads.is_some_and(|it| it.server && !it.changed_file)
+        && log.traffic.unreadable.is_empty()
+}
+
+/// The other runs of a search have no exchanges unless they lose data.
+fn has_whole_traffic(log: &Log) -> bool {
+    log.plan.series().is_none() || log.plan.is_saved()
+}
+
+/// A service can refuse an order with the status 200, and a worker can find no work.
+fn unwritten(log: &Log, evidence: &Evidence) -> Option<Doubt> {
+    let is_data_seen = sees_data(log) && has_whole_traffic(log);
+    (is_data_seen && evidence.writes == 0 && !log.observations.shop.is_used).then(|| {
+        doubt(
+            "No copy wrote any data, so `--verify` had nothing to find.",
+            "Let `--setup` leave work to do, and check that the program accepts the orders.",
+        )
+    })
+}
+
+fn unsold(log: &Log) -> Option<Doubt> {
+    let mut of_shop = log.traffic.exchanges.iter().filter(|it| it.is_of_shop);
+    let is_only_judge = log.verification.is_none() && of_shop.clone().next().is_some();
+    (is_only_judge && has_whole_traffic(log) && !of_shop.any(|it| it.has_written())).then(|| {
+        doubt(
+            "The copies sent requests, but the shop took no order.",
+            "Read the shop's answers to the orders: each one says why it was refused.",
+        )
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::log::{Call, Reads};
+    use crate::testing::{at, settings, shop, with};
+
+    const ORDERS: &str =
+        "1 WRITE 9 / 1 WRITE 8 / 2 WRITE 7 / 2 UPDATE item SET stock = 1 WHERE id = 2";
+
+    fn answering(mut log: Log, statuses: &[(usize, u16)]) -> Log {
+        let call = |it: &(usize, u16)| Call {
+            copy: it.0,
+            at: at(0),
+            answer: Some((it.1, at(1))),
+            ..Call::default()
+        };
+        log.traffic.calls = statuses.iter().map(call).collect();
+        log
+    }
+
+    fn causes(log: &Log) -> String {
+        let settings = Settings { has_verify: true, ..settings() };
+        doubts(&settings, log, &evidence(&settings, log)).into_iter().map(|it| it.cause).collect()
+    }
+
+    #[test]
+    fn the_evidence_counts_answers_writes_and_writes_to_the_data_of_another_copy() {
+        let log = shop(&format!(
+            "{ORDERS} / 1 READ 7 / 1 UPDATE item SET stock = 0 WHERE id = 3 -> none"
+        ));
+        let found = evidence(&settings(), &answering(log, &[(0, 200), (0, 200), (1, 409)]));
+        assert_eq!((found.writes, found.meetings), (4, 1));
+        assert_eq!(
+            format!("{:?}", found.requests),
+            r#"{"buyer-1": {200: 2}, "buyer-2": {409: 1}}"#
+        );
+    }
+
+    #[test]
+    fn orders_that_all_roll_back_show_nothing_although_a_token_is_committed() {
+        let order = "1 BEGIN / 1 WRITE 9 / 1 ROLLBACK";
+        assert_eq!(evidence(&settings(), &shop(order)).writes, 0);
+        let with_token = format!("1 UPDATE item SET token = token + 1 / {order} / {order}");
+        for text in [order, &with_token, "1 BEGIN / 1 WRITE 9"] {
+            assert!(causes(&shop(text)).starts_with("No `UPDATE item` took effect"), "{text}");
+        }
+        assert_eq!(causes(&shop(&format!("{with_token} / 2 WRITE 9"))), "");
+    }
+
+    #[test]
+    fn the_tables_that_verify_reads_tell_orders_from_a_log() {
+        let causes = |text: &str| {
+            let log =
+                shop(&format!("{text} / {text}").replace("LOG", "INSERT INTO log VALUES (1)"));
+            causes(&with(log, |it| it.host.verify_words = ["item".to_owned()].into()))
+        };
+        assert!(
+            causes("1 LOG / 1 UPDATE item SET stock = 1 -> none")
+                .starts_with("No `UPDATE item` took effect")
+        );
+        assert_eq!(causes("1 BEGIN / 1 LOG / 1 ROLLBACK / 1 WRITE 9"), "");
+    }
+
+    #[test]
+    fn a_shop_that_takes_no_order_shows_nothing() {
+        let causes = |text| {
+            causes(&with(shop(text), |log| {
+                log.traffic.exchanges.iter_mut().for_each(|it| it.is_of_shop = true)
+            }))
+        };
+        assert_eq!(
+            ["1 READ 9", "1 WRITE 8"].map(causes),
+            ["The copies sent requests, but the shop took no order.", ""]
+        );
+    }
+
+    #[test]
+    fn the_orders_count_although_the_lock_has_the_name_of_the_stock() {
+        let mut log = shop("1 WRITE 9 / 2 WRITE 8");
+        log.traffic.exchanges.iter_mut().for_each(|it| it.is_of_shop = true);
+        log.lock.keys = vec![log.traffic.exchanges[0].request.accesses[0].place.clone()];
+        assert_eq!(evidence(&settings(), &log).writes, 2);
+    }
+
+    #[test]
+    fn a_load_shows_nothing_if_all_of_it_is_refused_or_a_copy_only_fails() {
+        let all = "All requests of the load were answered with";
+        for (text, statuses, cause) in [
+            (ORDERS, &[(0, 200), (1, 409)][..], String::new()),
+            (ORDERS, &[(0, 302), (1, 302)], String::new()),
+            ("wait", &[(0, 302), (1, 302)], format!("{all} 302.")),
+            (ORDERS, &[(0, 403), (1, 400)], format!("{all} 400 or 403.")),
+            (ORDERS, &[(0, 200), (1, 500), (1, 200)], String::new()),
+            (ORDERS, &[(0, 200), (1, 500)], "buyer-2 answered each request with 500.".to_owned()),
+        ] {
+            assert_eq!(causes(&answering(shop(text), statuses)), cause, "{statuses:?}");
+        }
+    }
+
+    #[test]
+    fn a_run_shows_nothing_if_its_load_is_cut_off_or_its_data_is_unseen() {
+        let cut = with(shop(ORDERS), |it| it.traffic.is_load_cut_off = true);
+        assert_eq!(causes(&cut), "The run ended before its load did.");
+        let hidden = |why| {
+            causes(&with(shop(ORDERS), |it| it.traffic.unreadable.push(("db".to_owned(), why))))
+        };
+        assert!(
+            hidden(Unreadable::Encrypted).starts_with("fencepost cannot read the requests to `db`")
+        );
+        assert_eq!(hidden(Unreadable::UnknownProtocol), "");
+        let verified = |text, changed_file| {
+            causes(&with(shop(text), |it| {
+                it.host.verify_reads = Some(Reads { server: true, changed_file })
+            }))
+        };
+        assert!(verified("1 READ 9", false).starts_with("No copy wrote any data"));
+        assert_eq!([verified("1 READ 9", true), verified(ORDERS, false)], ["", ""]);
+    }
+}

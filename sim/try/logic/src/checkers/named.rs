@@ -1,0 +1,111 @@
+//! Finds the named faults that began and say little about the lock.
+
+use fencepost_search::{ELECTION, Phase};
+
+use super::deaths::unreplaced;
+use super::findings::Inconclusive;
+use crate::bounds::SHOWS_WITHIN;
+use crate::lease::{Expiry, LONGEST_LEASE};
+use crate::log::{AttemptRecord, End, Log};
+use crate::plan::{Named, Trigger};
+
+pub const SOLD_OUT: &str = "the shop was sold out before the next holder came";
+
+pub fn inconclusive(log: &Log) -> Vec<Inconclusive> {
+    let last_tries = log.made.iter().filter(|it| !it.is_repeated);
+    let mut all = Vec::from_iter(last_tries.filter_map(|it| weakness(it, log)));
+    // The rounds of a fault often have the same reason.
+    all.dedup();
+    all
+}
+
+fn weakness(made: &AttemptRecord, log: &Log) -> Option<Inconclusive> {
+    let (named, handover) = (*log.plan.named().get(made.entry)?, made.handover);
+    let (now, end, expiry) = (log.run.history.end(), log.span.end, log.lock.last.expiry);
+    let (length, since_end) = (made.length(now), now.saturating_since(made.ended.unwrap_or(now)));
+    let fault = made.fault.and_then(|it| log.run.faults.get(it.0 as usize));
+    let has_fired = fault.is_some_and(|it| it.fired);
+    let has_later_grant = log.steps[made.step + 1..].iter().any(|it| it.kind.phase == Phase::Start);
+    let is_in_shop = matches!(made.attempt.trigger, Some(Trigger::Read | Trigger::Order));
+    let is_alone = named.needs_handover() && handover.granted.is_none();
+    let is_at_shop = named.needs_handover() && is_in_shop;
+    let has_worked = handover.is_complete || handover.has_read;
+    let longer_run = match end {
+        End::Limit => "Raise `--limit`.",
+        _ if is_in_shop => "Raise `--stock`, and let each copy order until nothing is left.",
+        _ => "Give the copies more work, so that they go on after the fault.",
+    };
+    let must_pass_on = made.ends_lease()
+        && expiry != Expiry::Never
+        && (expiry != Expiry::Unknown || length < LONGEST_LEASE);
+    let (reason, next_step) = if end != End::AllEnded && since_end < SHOWS_WITHIN {
+        ("the run ended before it could do harm", "Raise `--limit`.")
+    } else if !has_fired {
+        (
+            "it had no effect",
+            "Leave it out of `--faults`, or let a copy talk to the servers while it has the lock.",
+        )
+    } else if named.kills_master()
+        && end != End::AllEnded
+        && unreplaced(log, now + ELECTION).is_some()
+    {
+        (
+            "the servers did not replace their dead master in this run",
+            "Check that the settings of the servers allow a failover, or try another `--seed`.",
+        )
+    } else if is_at_shop && has_sold_out(made, log) {
+        (SOLD_OUT, "Raise `--stock`.")
+    } else if named == Named::Clock
+        && !made.attempt.drifts
+        && handover.granted.is_none()
+        && (handover.has_expired || handover.wanted.is_none())
+    {
+        (
+            "no other copy asked for the lock while the holder worked",
+            "Let a copy that waits ask more often, or let a copy work for longer under the lock.",
+        )
+    } else if handover.is_missed {
+        (
+            "the copy gave the lock back before the pause reached it",
+            "Let a copy work for longer under the lock, and run it as a child of the command.",
+        )
+    } else if is_alone && !handover.is_wanted {
+        (
+            "no other copy waited for the lock",
+            "Let each copy ask for the lock again and again, or raise `--copies`.",
+        )
+    } else if is_alone && length < expiry.enough() {
+        (
+            "it ended before another copy could get the lock",
+            "Give the program a shorter lease, or set a `--limit` of several leases.",
+        )
+    } else if is_alone && (must_pass_on || named.kills_master()) {
+        (
+            "no copy got the lock afterwards",
+            "Let a copy that waits ask again, with a timeout for each command.",
+        )
+    } else if named == Named::Failover && !has_worked {
+        ("no copy worked with a lock from the new master", longer_run)
+    } else if !named.needs_handover() && !has_later_grant {
+        ("no copy got the lock afterwards", longer_run)
+    } else if is_at_shop && !is_alone && !has_worked {
+        (
+            "the next holder did not use the shop in time",
+            "Let a copy read the stock soon after the grant.",
+        )
+    } else {
+        return None;
+    };
+    Some(Inconclusive { fault: named.name(), reason, next_step })
+}
+
+/// Whether the copy has sold the last piece during its fault, and no rival has had any to sell.
+fn has_sold_out(made: &AttemptRecord, log: &Log) -> bool {
+    let until = made.handover.granted.or(made.ended).unwrap_or(log.span.closed);
+    let orders = log
+        .traffic
+        .exchanges
+        .iter()
+        .filter(|it| it.is_of_shop && it.has_written() && it.done < Some(until));
+    !made.handover.has_read && orders.count() as u64 >= log.plan.stock
+}

@@ -1,0 +1,122 @@
+//! Decides whether the copies have got over a round. It is the same for each fault and each form of lock.
+//!
+//! After the faults, a job on the same item has to do its work again, on the victim and on a rival. If none does within
+//! the longest lease, and the run without faults has more of that work, the program is stuck.
+//!
+//! It cannot tell a stuck item from a sold-out one if both get the same requests, and the work may have run out.
+
+use fencepost_search::table::SIGTERM;
+use fencepost_world::SimTime;
+use fencepost_world::history::RecordId;
+use fencepost_world::judge::{Violation, ViolationKind};
+
+use super::findings::CheckerResult;
+use crate::bounds::LEAST_STUCK;
+use crate::lease::LONGEST_LEASE;
+use crate::log::{Job, Log, Played};
+use crate::plan::{Role, Rounds};
+use crate::settings::Settings;
+use crate::time::size_in_words;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Probed {
+    Recovered,
+    /// It has the end of the wait, and the sentence that tells of it.
+    Stuck(SimTime, String),
+    /// The work, the load or the run has ended first.
+    Unknown,
+}
+
+pub fn check(settings: &Settings, log: &Log, rounds: &Rounds) -> CheckerResult {
+    let violation = |played: &Played| {
+        let Probed::Stuck(at, detail) = probed(settings, log, rounds, played) else { return None };
+        let record = log.run.history.records().partition_point(|it| it.at < at);
+        Some(Violation::new(ViolationKind::StuckLock, at, RecordId(record as u32), detail))
+    };
+    CheckerResult {
+        violations: log.rounds.played.iter().filter_map(violation).collect(),
+        ..CheckerResult::default()
+    }
+}
+
+pub fn probed(settings: &Settings, log: &Log, rounds: &Rounds, played: &Played) -> Probed {
+    let (round, jobs) = (&rounds.list[played.entry], &log.rounds.jobs);
+    let kind = &rounds.workload.kinds[round.kind];
+    let (fleet, Some(healed)) = (&rounds.workload.fleets[kind.fleet], played.healed) else {
+        return Probed::Unknown;
+    };
+    let on_item = played.item.as_ref().map(|it| format!(" on `{it}`")).unwrap_or_default();
+    let stuck = |who: &str, until: SimTime| {
+        let time = size_in_words(until.saturating_since(healed));
+        Probed::Stuck(
+            until,
+            format!(
+                "{who} its work{on_item} in the {time} after the fault. Without the fault, the work goes on"
+            ),
+        )
+    };
+    let unserved = played.unserved(jobs, kind);
+    let has_finished = |copy: &usize| {
+        !fleet.is_service && log.copies[*copy].ended.is_some() && !log.copies[*copy].failed
+    };
+    let is_one_served = unserved.len() < played.probed.len();
+    if unserved.iter().all(has_finished) && (is_one_served || played.ran_out.is_some()) {
+        if let Some(job) =
+            played.still_refused(jobs, kind).filter(|it| it.last >= healed + LONGEST_LEASE)
+        {
+            return stuck("no job did", job.last);
+        }
+        let later = jobs.all.iter().enumerate().skip(played.first_job);
+        let first = later
+            .filter(|it| played.is_served_by(*it, kind))
+            .map(|it| it.1.work.map_or(it.1.last, |it| it.1))
+            .min();
+        let turn = fleet.period + kind.length;
+        let due = match settings.max_wait {
+            // A copy that ends in good order need not leave its lock to the lease.
+            Some(most) if round.row == SIGTERM => Some(healed + most + turn),
+            // Without a time-out of its own, each request waits for minutes until TCP gives up the server.
+            most if round.keeps_server_down() => {
+                let lease = rounds.workload.shortest_ttl.unwrap_or_default();
+                Some(healed + most.unwrap_or_default().max(LEAST_STUCK) + lease + 3 * turn)
+            }
+            _ => None,
+        };
+        return first
+            .filter(|it| due.is_some_and(|due| *it > due))
+            .map_or(Probed::Recovered, |it| stuck("no job did", it));
+    }
+    let is_first = log.rounds.played[0].began == played.began;
+    // The first round of a run has all the work before it.
+    let has_work = !played.may_lack_work(jobs, kind, fleet)
+        || is_first && (played.ran_out.is_none() || !kind.is_finite || !kind.idle.is_empty());
+    let has_no_input = |copy: &usize| {
+        !fleet.is_service
+            && !fleet.has_leader
+            && jobs.latest(*copy).take(2).all(|it| is_empty_poll(it.1, log, rounds))
+    };
+    match unserved[..] {
+        _ if played.ended < healed + LONGEST_LEASE
+            || !has_work
+            || played.probed.iter().all(has_no_input) =>
+        {
+            Probed::Unknown
+        }
+        [copy, ..] if is_one_served => {
+            stuck(&format!("no job of copy {} did", copy + 1), played.ended)
+        }
+        _ => stuck("no job did", played.ended),
+    }
+}
+
+/// Whether a worker has only asked its queue. It may have dropped the messages that the lock refused.
+fn is_empty_poll(job: &Job, log: &Log, rounds: &Rounds) -> bool {
+    job.exchanges.iter().map(|it| &log.traffic.exchanges[*it]).all(|it| {
+        let is_lock = rounds.workload.roles.of(&it.request) == Role::Take;
+        !is_lock
+            && it
+                .reply
+                .as_ref()
+                .map_or(!it.request.statement.is_sql(), |it| it.count == 0 && it.error.is_none())
+    })
+}

@@ -1,0 +1,242 @@
+//! Finds a stuck lock and a long wait.
+
+use std::time::Duration;
+
+use fencepost_core::machine::NodeId;
+use fencepost_faults::FaultKind;
+use fencepost_product::protocol::RequestForm;
+use fencepost_protocols::Purpose;
+use fencepost_search::words::millis;
+use fencepost_search::{Phase, State};
+use fencepost_world::SimTime;
+use fencepost_world::history::RecordId;
+use fencepost_world::judge::ViolationKind::{LongWait, StuckLock};
+use fencepost_world::judge::{LockHome, Unjudged, Verdict, Violation, judge};
+
+use super::deaths::{unreplaced, unseen_failover, unused_majority};
+use super::findings::{CheckerResult, Patience};
+use super::safety::why_no_holds;
+use crate::bounds::{Bounds, LEAST_STUCK};
+use crate::lease::{Expiry, LONGEST_LEASE};
+use crate::log::{Leftover, Log, kept};
+use crate::plan::Faults;
+use crate::settings::Settings;
+use crate::step::{Step, longest_rest, usual_hold};
+use crate::time::{Time, seconds, size_in_words};
+
+/// A copy sends its release within this time after the line.
+const SOON: Duration = Duration::from_secs(1);
+
+pub fn patience(settings: &Settings, log: &Log) -> Patience {
+    let (bounds, end) = (Bounds::of(settings, &log.plan, log.span.time), log.run.history.end());
+    let lease = log.lock.last.rounded_lease();
+    let stuck_after = match &log.plan.faults {
+        Faults::AtMoments(series) => {
+            let facts = &series.baseline.facts;
+            bounds.stuck_after(facts.lease.max(lease)).max(facts.stuck_after)
+        }
+        Faults::None if log.span.time == Time::Virtual => {
+            bounds.stuck_after(lease).max(LEAST_STUCK + 2 * longest_rest(&log.steps))
+        }
+        _ => bounds.stuck_after(lease),
+    };
+    Patience {
+        stuck_after: Duration::from_millis(millis(stuck_after)),
+        // A shorter run could not show such a wait, which goes without saying.
+        max_wait: bounds
+            .max_wait(kept(&log.made, lease, end), usual_hold(&log.steps))
+            .filter(|most| end.elapsed() > *most),
+    }
+}
+
+/// `judged` is the verdict on the notes of the run.
+pub fn check(
+    settings: &Settings,
+    log: &Log,
+    judged: &Verdict,
+    patience: Patience,
+) -> CheckerResult {
+    let mut part = match why_waits_are_unseen(log) {
+        Some(reason) => {
+            // A search has this run in its report.
+            let is_of_search = log.plan.reading.infers_jobs && log.plan.is_of_search();
+            let but =
+                if is_of_search { "; a search still judges whether the work goes on" } else { "" };
+            let unjudged = [(StuckLock, but), (LongWait, "")]
+                .map(|(kind, but)| Unjudged::new(kind, format!("{reason}{but}")));
+            CheckerResult { unjudged: unjudged.to_vec(), ..CheckerResult::default() }
+        }
+        None => waits(settings, log, judged, patience),
+    };
+    for (at, detail) in missing_releases(settings, log)
+        .into_iter()
+        .chain(stopped_work(log))
+        .chain(
+            unused_majority(log, patience.stuck_after)
+                .filter(|_| why_waits_are_unseen(log).is_none()),
+        )
+        .chain(lockout(log, true))
+        .chain(hang(settings, log))
+    {
+        let record = log.run.history.records().partition_point(|it| it.at < at);
+        part.violations.push(Violation::new(StuckLock, at, RecordId(record as u32), detail));
+        part.unjudged.retain(|it| it.kind != StuckLock);
+    }
+    part.warnings.extend(unseen_failover(log));
+    part
+}
+
+fn why_waits_are_unseen(log: &Log) -> Option<&'static str> {
+    // The script of a job queue also runs when there is no job.
+    if log.lock.last.expiry == Expiry::Unknown
+        && matches!(log.lock.form, Some(RequestForm::Script(_)))
+    {
+        return Some("fencepost cannot see the lease, or tell a copy that waits from an idle one");
+    }
+    (log.plan.reading.infers_jobs || log.lacks_holds()).then_some(why_no_holds(log))
+}
+
+fn waits(settings: &Settings, log: &Log, judged: &Verdict, patience: Patience) -> CheckerResult {
+    let beside_real = beside_real_servers(settings, log, patience);
+    let of_kind = |verdict: &Verdict, kind| {
+        let own =
+            verdict.violations.iter().filter(|it| it.kind == kind && it.at <= log.span.closed);
+        Vec::from_iter(own.cloned())
+    };
+    let (standbys, long): (Vec<_>, Vec<_>) = of_kind(judged, LongWait)
+        .into_iter()
+        .filter(|it| unreplaced(log, it.at).is_none())
+        .partition(|it| patience.max_wait.is_some_and(|wait| has_leader(log, it.at, wait)));
+    let standby = standbys.last().and_then(|it| it.nodes.first()).map(|node| {
+        format!(
+            "{} waited for longer than `--max-wait`. It counts as a standby, since another copy kept the lock and worked.",
+            log.run.history.name(*node)
+        )
+    });
+    let unjudged = judged.unjudged.iter().filter(|it| matches!(it.kind, StuckLock | LongWait));
+    CheckerResult {
+        violations: [long, of_kind(beside_real.as_ref().unwrap_or(judged), StuckLock)].concat(),
+        unjudged: unjudged.cloned().collect(),
+        warnings: Vec::from_iter(standby),
+    }
+}
+
+/// No lock is stuck while a real server is down. These servers are the last nodes, and have no vote in a majority.
+fn beside_real_servers(settings: &Settings, log: &Log, patience: Patience) -> Option<Verdict> {
+    let (mut place, real) = (log.lock.place.clone(), settings.servers.real.len());
+    let (LockHome::Servers(servers) | LockHome::Majority(servers)) = &mut place else {
+        return None;
+    };
+    servers.extend((0..log.run.history.nodes.len() as u16).map(NodeId).rev().take(real));
+    (real > 0).then(|| judge(&log.run.history, &patience.for_judge(place)))
+}
+
+/// Whether no copy has released the lock during a wait, and a holder was at work in its second half.
+fn has_leader(log: &Log, until: SimTime, wait: Duration) -> bool {
+    let last = |time| log.steps.iter().filter(move |it| it.at <= until && it.at + time >= until);
+    let is_work = |it: &Step| {
+        it.kind.phase == Phase::Sent
+            && it.kind.state == State::Holding
+            && it.kind.request.is_of_shop == log.observations.shop.is_used
+    };
+    log.lock.last.lease().is_some()
+        && !forgotten_locks(log).any(|it| it.until.is_some())
+        && !last(wait).any(|it| it.is_release)
+        && last(wait / 2).any(is_work)
+}
+
+/// Returns the releases that a copy has never sent, or has sent where they free nothing.
+fn missing_releases(settings: &Settings, log: &Log) -> Vec<(SimTime, String)> {
+    let unsent =
+        forgotten_locks(log).filter(|it| log.plan.is_of_search() && it.was_wanted && !it.has_asked);
+    let unsent =
+        unsent.map(|it| (it.until.unwrap_or(log.span.closed), describe(it, settings, log)));
+    let is_before_faults =
+        |at: SimTime| log.run.faults.iter().all(|it| it.began_at.is_none_or(|began| began > at));
+    let stray =
+        log.observations.statements.stray_release.iter().filter(|it| is_before_faults(it.1));
+    let stray = stray.map(|(copy, at, statement)| {
+        let name = &settings.copies[*copy];
+        let detail = format!(
+            "{name} sent `{statement}` on a connection that never asked for the lock, so it released nothing"
+        );
+        (*at, detail)
+    });
+    unsent.chain(stray).collect()
+}
+
+/// Returns the end of a program's work, if a fault has brought it about. That needs no lock that fencepost knows.
+fn stopped_work(log: &Log) -> Option<(SimTime, String)> {
+    let made = log.made.iter().find(|it| it.aftermath.has_stopped)?;
+    let length = size_in_words(made.length(log.span.closed));
+    let detail = match made.attempt.keeps_server_down() {
+        true => format!(
+            "the work under the lock stopped for {length} with one server down, although a majority was up. An error or a time-out of one server has to count as one missing vote"
+        ),
+        false => format!(
+            "the copies placed no further order in the {length} after the fault. Without it, they go on"
+        ),
+    };
+    Some((made.ended.unwrap_or(log.span.closed), detail))
+}
+
+/// Returns the end of an attempt after which only one copy has got the lock. `is_endless` asks for a lock that has
+/// outlasted its lease between two holds. The lease may end any other one, as soon as its copy stays away.
+pub fn lockout(log: &Log, is_endless: bool) -> Option<(SimTime, String)> {
+    let outlasts = |kept: Duration| match log.lock.last.expiry {
+        Expiry::After(lease) => kept > lease,
+        expiry => expiry == Expiry::Never,
+    };
+    let mut all = log.made.iter().filter(|it| it.aftermath.is_locked_out);
+    let made = all.find(|it| it.aftermath.kept_for.is_some_and(outlasts) == is_endless)?;
+    let length = size_in_words(made.length(log.span.closed));
+    let detail = format!(
+        "one copy failed to free the lock, and took it again and again. No other copy got it in the {length} after the fault"
+    );
+    Some((made.ended?, detail))
+}
+
+/// Returns the end of a program's work without any fault: a copy waits for another one that does nothing.
+fn hang(settings: &Settings, log: &Log) -> Option<(SimTime, String)> {
+    let (copy, since) = log
+        .observations
+        .standstill(&log.lock.last)
+        .filter(|it| log.made.is_empty() && log.copies[it.0].ended.is_none())?;
+    let is_work =
+        |it: &Step| it.kind.request.is_order() || it.kind.request.purpose() == Some(Purpose::Write);
+    let has_work = log.steps.iter().any(|it| it.at > since + LONGEST_LEASE / 2 && is_work(it));
+    let awaited = log.observations.statements.blocked().filter(|it| it.0 == copy);
+    let awaited =
+        awaited.map_or("the lock".to_owned(), |it| format!("the answer to `{}`", it.1.name));
+    let (name, length) = (&settings.copies[copy], size_in_words(LONGEST_LEASE));
+    let detail =
+        format!("{name} waited for {awaited}, and no copy got on with its work for {length}");
+    (log.span.closed >= since + LONGEST_LEASE && !has_work)
+        .then_some((since + LONGEST_LEASE, detail))
+}
+
+/// Returns the locks that have stayed although no fault kept their copy from its release.
+pub fn forgotten_locks(log: &Log) -> impl Iterator<Item = &Leftover> {
+    log.lock.leftovers.iter().filter(|left| {
+        let until = left.until.unwrap_or(log.span.closed);
+        let is_hindered = log.run.faults.iter().any(|it| {
+            let Some(began) = it.began_at.filter(|at| *at <= until) else { return false };
+            match (it.fault.kind(), it.fault.length) {
+                (FaultKind::HoldMessage | FaultKind::ClockJump, _) => false,
+                (FaultKind::Pause, Some(length)) => began + length > left.since,
+                (FaultKind::DropConnection, _) => began >= left.granted,
+                (_, length) => length.is_none_or(|length| began + length >= left.granted),
+            }
+        });
+        !is_hindered && until.saturating_since(left.since) > SOON
+    })
+}
+
+pub fn describe(left: &Leftover, settings: &Settings, log: &Log) -> String {
+    let length = seconds(left.until.unwrap_or(log.span.closed).saturating_since(left.since));
+    let cause = if left.has_asked { "its commands did not free it" } else { "it sent no release" };
+    format!(
+        "{} was done with the lock (`released`) at {}, but {cause}: the lock stayed on the server for {length} more",
+        settings.copies[left.copy], left.since
+    )
+}

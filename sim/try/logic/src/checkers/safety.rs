@@ -1,0 +1,81 @@
+//! Finds two holders and lost data.
+
+use fencepost_world::history::RecordId;
+use fencepost_world::judge::ViolationKind::{
+    LongWait, Oversell, StaleWrite, StuckLock, TwoHolders,
+};
+use fencepost_world::judge::{self, Hold, Unjudged, Verdict, Violation, ViolationKind};
+
+use super::findings::CheckerResult;
+use crate::log::Log;
+
+/// The violation of a run after which `--verify` fails.
+pub const VERIFY: ViolationKind = ViolationKind::Own("verify");
+
+/// Returns why the holds are inferred.
+pub const fn why_no_holds(log: &Log) -> &'static str {
+    match log.is_silent() {
+        true => "no copy printed `fencepost: acquired`",
+        false => "the copies take more than one lock",
+    }
+}
+
+/// `judged` is the verdict on the notes of the run. Some notes of a copy are inferred from its requests.
+pub fn check(log: &Log, judged: &Verdict) -> CheckerResult {
+    let shop = &log.observations.shop;
+    let open: &[_] = match log.plan.reading.infers_holds || log.lacks_holds() {
+        true if has_lasting_harm(log) => &[StaleWrite],
+        true => &[TwoHolders, StaleWrite],
+        false => &[],
+    };
+    let is_own = |kind| !matches!(kind, StuckLock | LongWait) && !open.contains(&kind);
+    // `POST /take` needs no lock, so it cannot be stale.
+    let has_writes = shop.has_token_on_order || shop.has_order_without_token;
+    let violations = judged.violations.iter().filter(|it| is_own(it.kind));
+    let violations = violations.filter(|it| it.kind != StaleWrite || has_writes).cloned();
+    let unjudged = judged.unjudged.iter().filter(|it| is_own(it.kind)).cloned();
+    let unused = (!shop.is_used).then_some((Oversell, "the shop was never used"));
+    let reasons = open.iter().map(|kind| (*kind, why_no_holds(log))).chain(unused);
+    CheckerResult {
+        violations: violations.chain(failed_verify(log)).collect(),
+        unjudged: unjudged.chain(reasons.map(|it| Unjudged::new(it.0, it.1.to_owned()))).collect(),
+        warnings: Vec::new(),
+    }
+}
+
+/// Whether a copy has lost its lock on a healthy network after its fault, although renewals keep the holds of the others.
+/// Without lines, any other hold that expires may be one whose work was over.
+fn has_lasting_harm(log: &Log) -> bool {
+    let Some(lease) = log.lock.last.lease().filter(|_| !log.plan.named().is_empty()) else {
+        return false;
+    };
+    let holds = judge::holds(&log.run.history);
+    let overtaken =
+        |hold: &Hold| holds.iter().map(|it| it.from).find(|at| hold.from < *at && *at < hold.until);
+    let faults = || log.run.faults.iter().filter_map(|it| Some((it.began_at?, &it.fault)));
+    let is_undisturbed = |hold: &&Hold| {
+        let until = overtaken(hold).unwrap_or(hold.until);
+        faults().all(|(at, it)| at > until || at + it.length.unwrap_or_default() < hold.from)
+    };
+    let is_of_victim = |hold: &Hold| {
+        let name = log.run.history.name(hold.node);
+        faults().any(|(at, it)| at < hold.from && it.action.nodes().first() == Some(&name))
+    };
+    let (lost, kept): (Vec<&Hold>, Vec<_>) = holds.iter().partition(|it| overtaken(it).is_some());
+    let lost = Vec::from_iter(lost.into_iter().filter(is_undisturbed));
+    !lost.is_empty()
+        && lost.into_iter().all(is_of_victim)
+        && kept.iter().any(|it| it.until > it.from + lease)
+}
+
+fn failed_verify(log: &Log) -> Option<Violation> {
+    let (failed, history) = (log.verification.as_ref().filter(|it| !it.passed)?, &log.run.history);
+    let record = RecordId(history.records().len().saturating_sub(1) as u32);
+    let detail = format!("after the run, the command of `--verify` ended with {}", failed.ended);
+    // The timeline shows it at the last record. The search assigns it to the attempt that began before it.
+    let last = history.records().last().map(|it| it.at);
+    let at = last
+        .filter(|at| log.made.iter().all(|it| it.began < *at) && log.rounds.played.is_empty())
+        .unwrap_or(history.end());
+    Some(Violation::new(VERIFY, at, record, detail))
+}

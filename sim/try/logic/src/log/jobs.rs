@@ -1,0 +1,264 @@
+//! Divides the traffic into jobs, and says which of them have done their work.
+//!
+//! It sees no threads. So it needs a copy to work on one job at a time, which the rounds arrange for a service.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use fencepost_protocols::Request;
+use fencepost_world::SimTime;
+
+use super::traffic::{Exchange, Traffic};
+use crate::plan::{Item, Role, StepId, Workload};
+
+/// A copy that sends its next request within this time has not rested.
+pub const AT_ONCE: Duration = Duration::from_millis(5);
+
+/// An answer has reached its copy after this time, and is decoded then.
+const LINK: Duration = Duration::from_micros(10);
+/// A server has carried out a request without an answer after this time.
+const UNANSWERED: Duration = Duration::from_secs(1);
+
+#[derive(Clone, Debug, Default)]
+pub struct Job {
+    pub copy: usize,
+    /// The place of its request among the calls.
+    pub call: Option<usize>,
+    pub began: SimTime,
+    /// The time of its last request or answer.
+    pub last: SimTime,
+    pub is_over: bool,
+    /// The places of its exchanges.
+    pub exchanges: Vec<usize>,
+    /// Each step has the place of its first exchange. A request that the job repeats at once is one step.
+    pub steps: Vec<(StepId, usize)>,
+    /// The data that it has named, each with the first time.
+    pub names: BTreeMap<String, SimTime>,
+    pub item: Item,
+    /// The shapes of its reads, and of the locks that it has got.
+    pub path: BTreeSet<u64>,
+    /// The shapes of its committed writes of data, and of its requests for locks.
+    pub writes: BTreeSet<u64>,
+    pub takes: BTreeSet<u64>,
+    pub has_sent_write: bool,
+    pub first_take: Option<SimTime>,
+    /// Whether its last request for a lock has not got it.
+    pub is_refused: bool,
+    /// Once all writes of a kind of job have taken effect: that kind, and the time.
+    pub work: Option<(usize, SimTime)>,
+    /// The locks that it has got and not released.
+    pub locks: usize,
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct Jobs {
+    pub all: Vec<Job>,
+    /// The places of the jobs of each copy.
+    of_copies: BTreeMap<usize, Vec<usize>>,
+    /// The places of the jobs that have done their work.
+    pub worked: Vec<usize>,
+    /// The exchanges whose result is still to come, each with its job.
+    open: BTreeMap<usize, usize>,
+    exchanges_seen: usize,
+    calls_seen: usize,
+}
+
+impl Jobs {
+    /// Returns the place of the last job of a copy.
+    pub fn current(&self, copy: usize) -> Option<usize> {
+        self.of_copies.get(&copy)?.last().copied()
+    }
+
+    /// Returns the jobs of a copy, the latest first.
+    pub fn latest(&self, copy: usize) -> impl Iterator<Item = (usize, &Job)> {
+        self.of_copies.get(&copy).into_iter().flatten().rev().map(|it| (*it, &self.all[*it]))
+    }
+
+    pub fn open_job(&self, copy: usize) -> Option<&Job> {
+        Some(&self.all[self.current(copy)?]).filter(|it| !it.is_over)
+    }
+
+    /// Returns the jobs of a kind that have done their work.
+    pub fn done(&self, kind: usize) -> impl Iterator<Item = &Job> + Clone {
+        self.worked
+            .iter()
+            .map(|it| &self.all[*it])
+            .filter(move |it| it.work.is_some_and(|it| it.0 == kind))
+    }
+
+    /// The process of a copy has ended, or nobody waits for its job any longer.
+    pub fn end(&mut self, copy: usize) {
+        if let Some(place) = self.current(copy) {
+            self.all[place].is_over = true;
+        }
+    }
+
+    /// Reads what is new in the traffic.
+    pub fn follow(&mut self, traffic: &Traffic, workload: &Workload, now: SimTime) {
+        while let Some(next) = traffic.exchanges.get(self.exchanges_seen) {
+            self.advance(traffic, workload, next.sent);
+            if !next.request.is_of_connection() {
+                self.add(traffic, workload, self.exchanges_seen);
+            }
+            self.exchanges_seen += 1;
+        }
+        self.advance(traffic, workload, now);
+    }
+
+    /// Returns the step that a request would be if the copy sent it now, and whether a new job would begin with it.
+    pub fn next_step(
+        &self,
+        copy: usize,
+        (request, server): (&Request, &str),
+        (traffic, workload): (&Traffic, &Workload),
+        now: SimTime,
+    ) -> (StepId, bool) {
+        let (shape, fleet) = (request.shape(), &workload.fleets[workload.fleet_of(copy)]);
+        let id = |nth| StepId { request: request.statement.name.clone(), shape, nth };
+        let is_opening = fleet.opening == Some(shape);
+        let Some(job) = self.open_job(copy) else { return (id(0), is_opening) };
+        let Some(last) = job.steps.last().map(|it| &traffic.exchanges[it.1]) else {
+            return (id(0), false);
+        };
+        let is_retry = last.request.shape() == shape
+            && last.server == server
+            && (last.request.text == request.text || job.is_refused);
+        let has_rested = now > job.last + AT_ONCE;
+        let has_failed = || job.exchanges.iter().any(|it| traffic.exchanges[*it].reply.is_none());
+        let is_in_transaction = last.reply.as_ref().is_some_and(|it| it.is_in_transaction)
+            && last.request.statement.is_sql();
+        // A turn can send its first request again, as `BEGIN` or for a second lock.
+        let is_turn_over = match job.locks > 0 || is_in_transaction {
+            true => {
+                !job.writes.is_empty() && request.control.is_none()
+                    || is_opening && has_rested && has_failed()
+            }
+            false => !job.writes.is_empty() || has_rested || is_retry && job.is_refused,
+        };
+        if is_opening && is_turn_over && !last.lacks_script() {
+            return (id(0), true);
+        }
+        let earlier = job.steps.iter().rfind(|it| it.0.shape == shape);
+        (id(earlier.map_or(0, |it| it.0.nth + usize::from(!is_retry))), false)
+    }
+
+    fn begin(&mut self, copy: usize, call: Option<usize>, at: SimTime) {
+        self.end(copy);
+        self.of_copies.entry(copy).or_default().push(self.all.len());
+        self.all.push(Job { copy, call, began: at, last: at, ..Job::default() });
+    }
+
+    /// Follows the answers and the calls before `now`.
+    fn advance(&mut self, traffic: &Traffic, workload: &Workload, now: SimTime) {
+        // A server does not answer the last request of a copy that has crashed.
+        let is_settled = |&(exchange, job): &(usize, usize)| {
+            let Exchange { is_answered, done, .. } = traffic.exchanges[exchange];
+            let wait =
+                if is_answered { Some(LINK) } else { self.all[job].is_over.then_some(UNANSWERED) };
+            done.zip(wait).is_some_and(|(at, wait)| at + wait < now)
+        };
+        let settled = Vec::from_iter(self.open.iter().map(|it| (*it.0, *it.1)).filter(is_settled));
+        for (exchange, job) in settled {
+            self.open.remove(&exchange);
+            self.settle(traffic, workload, exchange, job);
+        }
+        while let Some(call) = traffic.calls.get(self.calls_seen).filter(|it| it.at <= now) {
+            self.begin(call.copy, Some(self.calls_seen), call.at);
+            self.calls_seen += 1;
+        }
+        // A service may commit or release just after its answer.
+        for place in self.of_copies.values().filter_map(|it| it.last()) {
+            let job = &mut self.all[*place];
+            let ended = job
+                .call
+                .map(|it| &traffic.calls[it])
+                .and_then(|it| it.answer.map(|it| it.1).or(it.broken));
+            job.is_over |= ended.is_some_and(|at| now > at.max(job.last) + AT_ONCE);
+        }
+    }
+
+    fn add(&mut self, traffic: &Traffic, workload: &Workload, place: usize) {
+        let exchange @ Exchange { copy, request, sent, .. } = &traffic.exchanges[place];
+        let last = self
+            .open_job(*copy)
+            .and_then(|it| it.exchanges.last())
+            .map(|it| &traffic.exchanges[*it]);
+        let is_in_batch =
+            last.is_some_and(|it| (it.connection, it.sent) == (exchange.connection, *sent));
+        let (step, begins_job) =
+            self.next_step(*copy, (request, &exchange.server), (traffic, workload), *sent);
+        if begins_job && !is_in_batch {
+            self.begin(*copy, None, *sent);
+        }
+        let Some(number) = self.current(*copy).filter(|it| !self.all[*it].is_over) else { return };
+        let (job, role, shape) = (&mut self.all[number], workload.roles.of(request), step.shape);
+        if !is_in_batch {
+            job.steps.pop_if(|it| it.0 == step);
+            job.steps.push((step, place));
+        }
+        job.exchanges.push(place);
+        self.open.insert(place, number);
+        job.last = *sent;
+        match role {
+            // It may come from the watchdog of an earlier job.
+            Role::Renewal => return,
+            Role::Take => {
+                job.is_refused = true;
+                job.takes.insert(shape);
+                job.first_take.get_or_insert(*sent);
+            }
+            Role::Release => job.locks = job.locks.saturating_sub(1),
+            Role::Write => job.has_sent_write = true,
+            _ => {}
+        }
+        for (place, datum) in request.data().into_iter().enumerate() {
+            if workload.item_names.get(&shape) == Some(&place) {
+                job.item.get_or_insert_with(|| datum.name.clone());
+            }
+            job.names.entry(datum.name).or_insert(*sent);
+        }
+    }
+
+    fn settle(&mut self, traffic: &Traffic, workload: &Workload, place: usize, number: usize) {
+        let (exchange, job) = (&traffic.exchanges[place], &mut self.all[number]);
+        let (request, role) = (&exchange.request, workload.roles.of(&exchange.request));
+        job.last = job.last.max(exchange.done.unwrap_or_default());
+        if role == Role::Take && exchange.is_granted() {
+            job.locks += usize::from(!exchange.ends_with_transaction());
+            job.is_refused = false;
+            job.path.insert(request.shape());
+        } else if role == Role::Read && exchange.has_succeeded() {
+            job.path.insert(request.shape());
+        }
+        // Most writes of a large batch are in its transaction.
+        if !job.has_sent_write
+            || exchange
+                .reply
+                .as_ref()
+                .is_some_and(|it| it.is_in_transaction && request.control.is_none())
+            || job.writes.contains(&request.shape())
+        {
+            return;
+        }
+        let settled = job.exchanges.iter().copied().filter(|it| !self.open.contains_key(it));
+        let committed =
+            traffic.committed_among(settled).into_iter().map(|it| &traffic.exchanges[it.0].request);
+        job.writes = committed
+            .filter(|it| workload.roles.of(it) == Role::Write)
+            .map(Request::shape)
+            .collect();
+        let fleet = workload.fleet_of(job.copy);
+        let whole = workload
+            .kinds
+            .iter()
+            .enumerate()
+            .filter(|it| it.1.fleet == fleet && it.1.writes.is_subset(&job.writes));
+        if let Some((kind, _)) =
+            whole.rev().max_by_key(|it| (it.1.writes.len(), it.1.takes == job.takes))
+            && job.work.is_none_or(|it| it.0 != kind)
+            && job.work.replace((kind, job.last)).is_none()
+        {
+            self.worked.push(number);
+        }
+    }
+}

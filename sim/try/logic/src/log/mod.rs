@@ -1,0 +1,254 @@
+//! What a run has shown. The runner writes it, and nothing changes it afterwards.
+
+mod attempts;
+mod commands;
+mod jobs;
+mod lock;
+mod observations;
+mod output;
+mod roles;
+mod rounds;
+mod statements;
+mod traffic;
+mod transactions;
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use fencepost_faults::FaultKind;
+use fencepost_protocols::Access;
+use fencepost_world::{FaultOutcome, Run, SimTime};
+use serde::Serialize;
+
+pub use self::attempts::{Aftermath, AttemptRecord, Handover, LONGEST_LAG, NearMiss, kept};
+pub use self::commands::{LockCommand, LockCommands};
+pub use self::jobs::{AT_ONCE, Job, Jobs};
+pub use self::lock::{Client, Leftover, LockRecord, LockState};
+pub use self::observations::{Contention, Lines, Observations, ShopUse};
+pub use self::output::{CopyReport, LAST_LINES, OutputLine, Verification};
+pub use self::rounds::{Missed, Played, RoundsRecord};
+pub use self::statements::Statements;
+pub use self::traffic::{Call, Exchange, Traffic};
+use crate::plan::{Arrival, Faults, Named, Plan, Role};
+use crate::step::{Step, whereabouts};
+use crate::time::Time;
+
+#[derive(Clone, Debug)]
+pub struct Log {
+    /// The plan that repeats the run.
+    pub plan: Plan,
+    /// The history of the world, with the notes that the judge of a simulation reads.
+    pub run: Run,
+    pub steps: Vec<Step>,
+    pub made: Vec<AttemptRecord>,
+    pub rounds: RoundsRecord,
+    /// The places of the named faults that still waited for a moment at the end.
+    pub unmade: Vec<usize>,
+    pub lock: LockRecord,
+    pub observations: Observations,
+    pub traffic: Traffic,
+    pub copies: Vec<CopyReport>,
+    pub verification: Option<Verification>,
+    pub span: Span,
+    pub host: Host,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub struct Span {
+    pub time: Time,
+    /// When the copies started.
+    pub began: SimTime,
+    /// From then on, the run only waited for its last holder.
+    pub closed: SimTime,
+    pub end: End,
+}
+
+/// The reason why a run ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum End {
+    /// All copies had ended.
+    AllEnded,
+    /// All faults were over, and the copies had worked long enough since.
+    Calm,
+    /// The time was up.
+    Limit,
+    /// The history had become too large.
+    Full,
+    /// The user broke it off.
+    Interrupted,
+    /// A copy could not be started.
+    Failed,
+}
+
+/// What the runner knows of the machine and of the user's commands.
+#[derive(Clone, Debug, Default)]
+pub struct Host {
+    /// The time since 1970 at which the copies started.
+    pub date: Duration,
+    /// Why the run took real time, if the user has not asked for that.
+    pub time_reason: Option<String>,
+    /// The reasons why a run in virtual time may not repeat.
+    pub unrepeatable: Vec<String>,
+    /// The sentences about the ports at which a process has found no server.
+    pub closed_ports: Vec<String>,
+    /// The same from the run in virtual time that this one has replaced.
+    pub refused_before: Vec<String>,
+    pub warnings: Vec<String>,
+    /// The lines that name the variables which the runner has set for the first failed copy, or else for the first one.
+    pub variables: String,
+    /// Whether the run has left data that the next one finds.
+    pub shares_data: bool,
+    /// Whether the user's programs have written a file that another run would use too. Only virtual time shows that.
+    pub has_written_files: bool,
+    /// What `--verify` has read. Only virtual time shows that.
+    pub verify_reads: Option<Reads>,
+    /// Whether the copies keep some of that in files. Any change of a folder counts in [`Reads`], also one from outside.
+    pub verifies_file: bool,
+    /// The words of the SQL that `--verify` has sent to real servers, in lower case. Its tables are among them.
+    pub verify_words: BTreeSet<String>,
+    /// The same for its commands to Redis. A lock there may have the name of a table.
+    pub verify_keys: BTreeSet<String>,
+    /// The result of `--verify` on data that no copy has touched, if it was needed.
+    pub untouched: Option<Verification>,
+}
+
+impl Host {
+    /// Whether `--verify` may read data that an earlier run has left.
+    pub fn leaves_data(&self) -> bool {
+        self.shares_data && self.verify_reads.is_none_or(|it| it.changed_file)
+    }
+}
+
+#[derive(Clone, Copy, Debug)]
+pub struct Reads {
+    pub server: bool,
+    pub changed_file: bool,
+}
+
+impl Log {
+    /// Returns the time that the run took on its own clock.
+    pub fn length(&self) -> Duration {
+        self.run.history.end().saturating_since(self.span.began)
+    }
+
+    pub const fn has_grants(&self) -> bool {
+        self.observations.contention.first_grant.is_some()
+    }
+
+    /// Whether a copy has sent a request to the servers of `--on`.
+    pub fn uses_simulated(&self) -> bool {
+        self.plan.reading.reads_commands || self.steps.iter().any(Step::is_to_simulated)
+    }
+
+    /// Returns the keys that are locks and no data. On a real server, the copies have inserted them twice or with a lease.
+    pub fn lock_keys(&self) -> BTreeSet<&str> {
+        let mut made = BTreeSet::new();
+        let locks = self.claims().filter(|it| !made.insert(&it.place) || it.ttl.is_some());
+        // A node of ZooKeeper can have the name of the shop's stock.
+        let of_servers = self.traffic.exchanges.iter().filter(|it| !it.is_of_shop);
+        let named = BTreeSet::from_iter(
+            of_servers.flat_map(|it| &it.request.accesses).map(|it| &*it.place),
+        );
+        let held = self.lock.keys.iter().map(String::as_str).filter(|it| named.contains(it));
+        held.chain(locks.map(|it| &*it.place)).collect()
+    }
+
+    /// Returns each insert of a key that has succeeded.
+    fn claims(&self) -> impl Iterator<Item = &Access> {
+        let granted = self
+            .traffic
+            .exchanges
+            .iter()
+            .filter(|it| it.has_written() && !it.request.statement.is_sql());
+        granted.flat_map(|it| &it.request.accesses).filter(|it| it.is_insert)
+    }
+
+    /// Whether no copy has printed a line of the protocol.
+    pub const fn is_silent(&self) -> bool {
+        !self.observations.lines.has_any && self.observations.lines.misspelt.is_empty()
+    }
+
+    /// Whether the holds are unknown, because `--verify` judges the run and the runner has not looked for them.
+    pub const fn lacks_holds(&self) -> bool {
+        self.is_silent()
+            && !self.plan.reading.infers_holds
+            && !self.has_grants()
+            && self.verification.is_some()
+    }
+
+    /// Whether the traffic has all the data that `--verify` judges.
+    pub fn shows_data(&self) -> bool {
+        let is_on_servers = self.host.verify_reads.is_some()
+            && !self.host.verifies_file
+            && !self.observations.shop.is_used;
+        is_on_servers
+            && self.traffic.unreadable.is_empty()
+            && self.traffic.exchanges.iter().any(Exchange::has_written)
+    }
+
+    /// Whether rounds show if the copies meet, so that the holds of this run need not.
+    pub fn is_of_rounds(&self) -> bool {
+        self.plan.rounds().is_some() || self.plan.is_for_rounds && self.shows_data()
+    }
+
+    /// Says what a round has done to which copy, and where.
+    pub fn sentence_of_round(&self, played: &Played) -> Option<String> {
+        let rounds = self.plan.rounds()?;
+        let (round, kinds) = (&rounds.list[played.entry], &rounds.workload.kinds);
+        let earlier = &kinds[round.kind].steps[..kinds[round.kind].place_of(&round.step)?];
+        let sentence = round.sentence(played.copy + 1, played.size, &played.request);
+        Some(match earlier.last().is_some_and(|it| it.role == Role::Release) {
+            true => sentence.replacen(" before `", " after its release and before `", 1),
+            false => sentence,
+        })
+    }
+
+    /// Whether a pause has only kept a sleeping rival back until an attempt began. That is no fault.
+    pub fn is_hold_back(&self, outcome: &FaultOutcome) -> bool {
+        let Some(began) = outcome.began_at else { return false };
+        let is_in_attempt =
+            self.made.iter().any(|it| it.began <= began && it.ended.is_none_or(|it| began < it));
+        self.plan.series().is_some_and(|it| it.times_rivals)
+            && outcome.fault.kind() == FaultKind::Pause
+            && !is_in_attempt
+    }
+
+    /// Returns the named faults for which no moment came.
+    pub fn never_began(&self) -> impl Iterator<Item = Named> {
+        self.unmade.iter().map(|it| self.plan.named()[*it])
+    }
+
+    /// Says what an attempt has done to which copy, and where.
+    pub fn sentence(&self, made: &AttemptRecord) -> String {
+        let (attempt, copy) = (&made.attempt, self.steps[made.step].copy);
+        let begins = made.began + attempt.moment.delay;
+        let past = self.steps.partition_point(|it| it.at < begins).max(made.step + 1);
+        let steps = if attempt.kills_copy() { &self.steps[..past] } else { &self.steps[..] };
+        let place = whereabouts(steps, copy, past);
+        let rivals = match attempt.new_rival {
+            _ if self.plan.series().is_some_and(|it| it.times_rivals) => {
+                " The other copies woke up at that moment."
+            }
+            Some(Arrival::AtRisk | Arrival::AtFault) => " The other copies started anew meanwhile.",
+            _ => "",
+        };
+        attempt.sentence(copy + 1, made.size, &place, made.was_slow) + rivals
+    }
+
+    /// Returns the plan as a user keeps it. It says after which grant each attempt first began, so that it can find a like
+    /// moment in a changed program.
+    pub fn saved_plan(&self) -> Plan {
+        let mut plan = self.plan.clone();
+        if let Faults::AtMoments(series) = &mut plan.faults {
+            for made in self.made.iter().rev() {
+                series.attempts[made.entry].began_after = Some(self.steps[made.step].grants);
+            }
+        }
+        plan
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,179 @@
+//! Tells the work of a program from its other writes.
+//!
+//! The work is what `--verify` reads. A write that the same copy undoes each time is no work either, whatever its form:
+//! `SET NX` and `DEL`, `SADD` and `SREM`, or `SET owner = 'me'` and `SET owner = NULL`. The first one takes, and the last one releases.
+//!
+//! A wrong role can cost a report its mistake. Each write gets its faults and its probe under any role.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use fencepost_protocols::{Access, Purpose};
+
+use super::Log;
+use super::traffic::Exchange;
+use crate::plan::{Role, Roles};
+
+/// The usual values of a free lock in a row.
+const EMPTY: [&str; 4] = ["", "NULL", "0", "false"];
+
+/// Without `NX`, these commands of Redis always succeed.
+const PLAIN_SETS: [&str; 4] = ["set", "setex", "psetex", "mset"];
+
+/// The writes of one copy to one key, or to one column of a table. Each has its shape.
+type Sequence<'l> = Vec<(u64, &'l Exchange)>;
+
+impl Log {
+    pub fn roles(&self) -> Roles {
+        if let Some(rounds) = self.plan.rounds().filter(|it| !it.workload.kinds.is_empty()) {
+            return rounds.workload.roles.clone();
+        }
+        let is_write = |it: &&Exchange| {
+            it.request.may_write() && it.request.statement.purpose == Purpose::Write
+        };
+        let writes = Vec::from_iter(
+            self.traffic.exchanges.iter().filter(is_write).map(|it| (it.request.shape(), it)),
+        );
+        let shapes = |test: &dyn Fn(&Exchange) -> bool| {
+            BTreeSet::from_iter(writes.iter().filter(|it| test(it.1)).map(|it| it.0))
+        };
+        let (effective, verified) =
+            (shapes(&Exchange::has_written), shapes(&|it| self.is_verified(it)));
+        let mut roles = BTreeMap::new();
+        for sequence in sequences(&writes).into_iter().filter(|it| self.can_be_refused(it[0].1)) {
+            for (shape, role) in undone(&sequence, &verified) {
+                roles.entry(shape).or_insert(role);
+            }
+        }
+        // An order that is first `new` and then `paid` looks undone too.
+        if effective.iter().all(|it| roles.contains_key(it)) {
+            roles.retain(|shape, _| !verified.contains(shape));
+        }
+        let is_work_known =
+            verified.iter().any(|it| effective.contains(it) && !roles.contains_key(it));
+        // A stored function may write any table.
+        let unnamed = shapes(&|it| it.request.accesses.is_empty());
+        let refused =
+            shapes(&|it| it.request.statement.is_sql() && it.done.is_some() && !it.has_written());
+        for (shape, _) in writes
+            .iter()
+            .filter(|it| is_work_known && !verified.contains(&it.0) && !unnamed.contains(&it.0))
+        {
+            let is_claim = refused.contains(shape) && effective.contains(shape);
+            roles.entry(*shape).or_insert(if is_claim { Role::Take } else { Role::SideWrite });
+        }
+        let mut by_place = BTreeMap::new();
+        for (shape, write) in writes.iter().filter(|it| effective.contains(&it.0)) {
+            let role = match *roles.entry(*shape).or_insert(Role::Write) {
+                Role::Take | Role::Release => Role::Renewal,
+                other => other,
+            };
+            let known =
+                by_place.entry(Roles::place_of(&write.request).unwrap_or_default()).or_insert(role);
+            *known = role.max(*known);
+        }
+        Roles { by_shape: roles, by_place }
+    }
+
+    /// Whether a write can tell its copy that another one was first: by its answer, or by a look just before it.
+    /// A cache is set and deleted too, but its value is loaded between the look and the write.
+    fn can_be_refused(&self, write: &Exchange) -> bool {
+        let Some(access) = written(write) else { return false };
+        let command = write.request.statement.name.to_lowercase();
+        let says_only_ok = write.reply.as_ref().is_some_and(|it| it.rows == [["OK"]]);
+        if access.is_insert || !PLAIN_SETS.contains(&&*command) || !says_only_ok {
+            return true;
+        }
+        let before =
+            self.traffic.exchanges.iter().rfind(|it| it.copy == write.copy && it.sent < write.sent);
+        before.is_some_and(|it| it.request.accesses.iter().any(|it| it.place == access.place))
+    }
+
+    /// Whether `--verify` names the table or the key of a write.
+    pub fn is_verified(&self, write: &Exchange) -> bool {
+        let is_of_redis = !write.request.statement.is_sql()
+            && write.reply.as_ref().is_none_or(|it| it.status.is_none());
+        let known = if is_of_redis { &self.host.verify_keys } else { &self.host.verify_words };
+        let is_read = |access: &Access| {
+            let place = access.place.to_lowercase();
+            let mut words =
+                place.split(|c: char| !c.is_alphanumeric() && c != '_').filter(|it| !it.is_empty());
+            words.all(|it| known.contains(it))
+        };
+        write.is_of_shop || write.request.accesses.iter().any(|it| it.is_write && is_read(it))
+    }
+}
+
+fn written(write: &Exchange) -> Option<&Access> {
+    write.request.accesses.iter().find(|it| it.is_write)
+}
+
+fn sequences<'l>(writes: &[(u64, &'l Exchange)]) -> Vec<Sequence<'l>> {
+    let mut all = BTreeMap::<_, Sequence<'_>>::new();
+    for &(shape, write) in writes.iter().filter(|it| it.1.has_written()) {
+        let Some(access) = written(write) else { continue };
+        let is_update =
+            write.request.statement.is_sql() && !access.is_insert && !access.columns.is_empty();
+        let columns = if is_update {
+            Vec::from_iter(access.columns.iter().map(|it| &*it.0))
+        } else {
+            vec![""]
+        };
+        for column in columns {
+            all.entry((write.copy, &write.server, &access.place, column))
+                .or_default()
+                .push((shape, write));
+        }
+    }
+    // A later sequence may begin with the release of a lock that its copy never had.
+    let mut all = Vec::from_iter(all.into_values());
+    all.sort_by_key(|it| it[0].1.sent);
+    all
+}
+
+/// Returns the roles in a sequence whose first write is undone again and again, or expires.
+fn undone(sequence: &Sequence<'_>, verified: &BTreeSet<u64>) -> Vec<(u64, Role)> {
+    let (take, first) = sequence[0];
+    let others = BTreeSet::from_iter(sequence.iter().map(|it| it.0).filter(|it| *it != take));
+    let role = |shape: u64| {
+        let own = Vec::from_iter(sequence.iter().filter(|it| it.0 == shape).map(|it| it.1));
+        let takes = sequence.iter().filter(|it| it.0 == take).count();
+        let turns = sequence.split(|it| it.0 == take).filter_map(|it| it.last());
+        let (ended, all) = (turns.clone().filter(|it| it.0 == shape).count(), turns.count());
+        // A leader renews many times after one take.
+        let is_last = 2 * ended > all && own.len() <= 2 * takes;
+        // `--verify` may ask the service, and name no table.
+        let may_be_verified =
+            verified.contains(&shape) || verified.is_empty() && first.request.statement.is_sql();
+        if is_last && can_undo(first, &own, may_be_verified) {
+            Role::Release
+        } else {
+            Role::Renewal
+        }
+    };
+    let mut roles = Vec::from_iter(others.into_iter().map(|it| (it, role(it))));
+    let expires = written(first).is_some_and(|it| it.is_insert && it.ttl.is_some())
+        && !verified.contains(&take);
+    if !expires && roles.iter().all(|it| it.1 != Role::Release) {
+        return Vec::new();
+    }
+    roles.push((take, Role::Take));
+    roles
+}
+
+/// A debit and a credit also follow each other on one column. But they are what `--verify` reads, and their values differ.
+fn can_undo(take: &Exchange, later: &[&Exchange], is_verified: bool) -> bool {
+    let (Some(taken), Some(undo)) = (written(take), written(later[0])) else { return false };
+    if !take.request.statement.is_sql() {
+        let name = later[0].request.statement.name.to_lowercase();
+        let removes = ["del", "rem", "unlink"].iter().any(|it| name.contains(it));
+        return !is_verified && (removes || later[0].request.is_script());
+    }
+    let is_constant = undo
+        .columns
+        .iter()
+        .all(|it| it.1.as_deref().is_some_and(|it| later.len() > 1 || EMPTY.contains(&it)))
+        && later.iter().filter_map(|it| written(it)).all(|it| it.columns == undo.columns);
+    let has_same_columns =
+        undo.columns.iter().all(|it| taken.columns.iter().any(|own| own.0 == it.0));
+    !undo.is_insert && has_same_columns && (is_constant || !is_verified)
+}

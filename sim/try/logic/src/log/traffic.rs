@@ -1,0 +1,104 @@
+//! The requests that the copies have sent and served, with their answers.
+
+use fencepost_core::machine::ConnectionId;
+use fencepost_protocols::{Reply, Request, Unreadable};
+use fencepost_world::SimTime;
+
+#[derive(Clone, Debug, Default)]
+pub struct Traffic {
+    /// In the order in which the copies have sent them. A series has them only if it has lost data, or if a user has saved it.
+    pub exchanges: Vec<Exchange>,
+    /// The requests of the load, if they are HTTP/1 without TLS.
+    pub calls: Vec<Call>,
+    /// The real servers with a connection that fencepost cannot read.
+    pub unreadable: Vec<(String, Unreadable)>,
+    /// Whether the load was still sending when the run ended.
+    pub is_load_cut_off: bool,
+}
+
+/// A request of a copy to a server or to the shop.
+#[derive(Clone, Debug)]
+pub struct Exchange {
+    pub copy: usize,
+    pub connection: ConnectionId,
+    pub server: String,
+    pub request: Request,
+    /// `None` if the copy has got none.
+    pub reply: Option<Reply>,
+    /// Whether the server has sent a reply. It may still be on its way.
+    pub is_answered: bool,
+    pub sent: SimTime,
+    /// When the server has carried it out. `None` if it never arrived.
+    pub done: Option<SimTime>,
+    /// Whether it is about the stock of the shop.
+    pub is_of_shop: bool,
+    /// Whether it is a script that has changed no key. Only its server can say so.
+    pub is_idle_script: bool,
+}
+
+impl Exchange {
+    /// A request that has arrived whole counts as carried out, unless its reply says otherwise.
+    pub fn has_succeeded(&self) -> bool {
+        self.done.is_some()
+            && self
+                .reply
+                .as_ref()
+                .map_or(!self.request.is_streamed, |it| it.error.is_none() && !it.is_rolled_back)
+    }
+
+    /// Whether a request for a lock has got it.
+    pub fn is_granted(&self) -> bool {
+        let Some(reply) = self.reply.as_ref().filter(|_| !self.request.may_write()) else {
+            return self.has_written() || !self.request.may_write() && self.is_answered;
+        };
+        let says_no = reply
+            .rows
+            .first()
+            .and_then(|it| it.first())
+            .is_some_and(|it| ["0", "f", "false", "NULL"].contains(&it.as_str()));
+        let is_refused = if self.locks_rows() { reply.count == 0 } else { says_no };
+        self.has_succeeded() && !is_refused
+    }
+
+    pub fn locks_rows(&self) -> bool {
+        self.request.accesses.iter().any(|it| it.locks_rows)
+    }
+
+    /// Whether the lock that it asks for ends with its transaction, and so has no release.
+    pub fn ends_with_transaction(&self) -> bool {
+        let statement = &self.request.statement;
+        statement.is_sql() && !self.request.may_write() && !statement.is_of_session_lock
+    }
+
+    /// Whether the client has to load its script, and to send the request again.
+    pub fn lacks_script(&self) -> bool {
+        self.reply
+            .as_ref()
+            .and_then(|it| it.error.as_ref())
+            .is_some_and(|it| it.contains("NOSCRIPT"))
+    }
+
+    /// Whether it has changed something, at least until the end of its transaction. A conditional write can succeed and
+    /// change nothing.
+    pub fn has_written(&self) -> bool {
+        self.request.may_write()
+            && self.has_succeeded()
+            && !self.is_idle_script
+            && self.reply.as_ref().is_none_or(|it| !self.request.is_refused_by(it))
+    }
+}
+
+/// A request that a copy has served.
+#[derive(Clone, Debug, Default)]
+pub struct Call {
+    pub copy: usize,
+    pub at: SimTime,
+    /// The method and the path, such as `POST /buy`.
+    pub name: String,
+    /// The status of the answer, and its time.
+    pub answer: Option<(u16, SimTime)>,
+    /// When its connection has broken without an answer. Only rounds have this field and the next one.
+    pub broken: Option<SimTime>,
+    /// A hash of the request.
+    pub fingerprint: u64,
+}

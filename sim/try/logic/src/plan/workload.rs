@@ -1,0 +1,268 @@
+//! The jobs of a program, as a run without faults shows them.
+//!
+//! A job is one request of the load, or one turn of a worker's loop. Its steps are its requests to the servers.
+//! Its item is the first key or row that differs between jobs, and that several copies use.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+use std::time::Duration;
+
+use fencepost_product::Target;
+use fencepost_protocols::{Purpose, Request};
+use serde::{Deserialize, Serialize};
+
+use crate::format::is_default;
+
+/// A rival that needs longer to come to the data would miss a part of a short fault.
+const SLOW_ENTRY: Duration = Duration::from_millis(100);
+
+/// `None` if all jobs work on the same data.
+pub type Item = Option<String>;
+
+#[derive(Clone, Debug, Default)]
+pub struct Workload {
+    pub fleets: Vec<Fleet>,
+    pub kinds: Vec<JobKind>,
+    pub roles: Roles,
+    /// The shapes of the requests that name an item, each with the place of that name in its data.
+    pub item_names: BTreeMap<u64, usize>,
+    /// The requests of the load to each copy, in their order.
+    pub requests: Vec<Vec<Expected>>,
+    /// The shortest time after which a key of the program expires.
+    pub shortest_ttl: Option<Duration>,
+}
+
+/// The copies of one command.
+#[derive(Clone, Debug, Default)]
+pub struct Fleet {
+    pub copies: Range<usize>,
+    pub is_service: bool,
+    /// The shape of the request with which each turn of a worker begins.
+    pub opening: Option<u64>,
+    /// The longest time between two jobs of a copy.
+    pub period: Duration,
+    /// Whether one copy does all the work, and the others stand by.
+    pub has_leader: bool,
+    /// Whether the clock starts the jobs, as under cron.
+    pub is_scheduled: bool,
+}
+
+/// Jobs that take the same locks and make the same writes, apart from the ids.
+#[derive(Clone, Debug, Default)]
+pub struct JobKind {
+    pub fleet: usize,
+    pub steps: Vec<JobStep>,
+    /// The shapes of its writes of data, and of its requests for locks.
+    pub writes: BTreeSet<u64>,
+    pub takes: BTreeSet<u64>,
+    /// The copy of each job that has done its work, by item.
+    pub done: BTreeMap<Item, Vec<usize>>,
+    /// The items for which later jobs have found nothing to do.
+    pub sold_out: BTreeSet<Item>,
+    /// Whether the work has come to an end within the run.
+    pub is_finite: bool,
+    pub idle: Vec<Idle>,
+    /// The jobs that can meet it. The first one is the most like it.
+    pub rivals: Vec<RivalKind>,
+    pub length: Duration,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct RivalKind {
+    pub has_other_item: bool,
+    /// `None` for the same kind, and for a job that has found nothing to do.
+    pub other_kind: Option<usize>,
+}
+
+/// A job that finds nothing to do, as in a shop that is sold out.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Idle {
+    /// See [`Job::path`](crate::log::Job::path).
+    pub path: BTreeSet<u64>,
+    pub is_refused: bool,
+}
+
+/// What a request of the load has done.
+#[derive(Clone, Debug, Default)]
+pub struct Expected {
+    pub fingerprint: u64,
+    /// `None` if it has written no data.
+    pub kind: Option<usize>,
+    pub item: Item,
+    /// The data that jobs of several copies touch, and the part of it that this one reads.
+    pub names: BTreeSet<String>,
+    pub reads: BTreeSet<String>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct StepId {
+    pub request: String,
+    pub shape: u64,
+    /// How many requests of this shape the job has sent before.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub nth: usize,
+}
+
+/// A request of a job, or several that it sends at once.
+#[derive(Clone, Debug, Default)]
+pub struct JobStep {
+    pub id: StepId,
+    pub role: Role,
+    pub server: String,
+    /// The time since the job began.
+    pub offset: Duration,
+    /// The longest such time among all jobs of the kind.
+    pub latest: Duration,
+    /// Whether jobs of several copies touch its data, and some job writes it.
+    pub is_shared: bool,
+    pub names_item: bool,
+    /// Whether it commits a write, and whether one of these is data.
+    pub commits: bool,
+    pub commits_data: bool,
+    pub is_opaque: bool,
+    pub is_of_shop: bool,
+    /// Whether some jobs of the kind lack it.
+    pub is_optional: bool,
+}
+
+/// What a request is for. Of the requests in one step, the highest role counts.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Role {
+    #[default]
+    Other,
+    Read,
+    /// A write to a place that `--verify` does not read, such as a queue or a log.
+    SideWrite,
+    Renewal,
+    Release,
+    Take,
+    Write,
+}
+
+/// The roles of writes, as far as a whole run has shown them.
+#[derive(Clone, Debug, Default)]
+pub struct Roles {
+    pub by_shape: BTreeMap<u64, Role>,
+    /// For a write that only a fault brings about, such as the renewal in a long job.
+    pub by_place: BTreeMap<String, Role>,
+}
+
+impl Roles {
+    /// Returns the key or the table that a request writes, without its ids.
+    pub fn place_of(request: &Request) -> Option<String> {
+        let place = &request.accesses.iter().find(|it| it.is_write)?.place;
+        let parts = place.split(':').filter(|it| !it.contains(|c: char| c.is_ascii_digit()));
+        Some(if request.statement.is_sql() {
+            format!("table {place}")
+        } else {
+            Vec::from_iter(parts).join(":")
+        })
+    }
+
+    pub fn of(&self, request: &Request) -> Role {
+        let known = self
+            .by_shape
+            .get(&request.shape())
+            .or_else(|| self.by_place.get(&Self::place_of(request)?));
+        known.copied().unwrap_or_else(|| match request.statement.purpose {
+            Purpose::Lock => Role::Take,
+            Purpose::Release => Role::Release,
+            Purpose::Renewal => Role::Renewal,
+            _ if request.may_write() => Role::Write,
+            _ if request.accesses.iter().any(|it| it.locks_rows) => Role::Take,
+            Purpose::Read => Role::Read,
+            _ => Role::Other,
+        })
+    }
+}
+
+impl Workload {
+    /// Returns the server that stays down for the first or a later place in the clients' list. It has only locks, since
+    /// no program can work without its data.
+    pub fn server_to_stop<'s>(&self, target: Target, servers: &'s [String]) -> Option<&'s String> {
+        let has_only_locks = |server: &&String| {
+            let steps = || self.kinds.iter().flat_map(|it| &it.steps);
+            let is_data =
+                |step: &&JobStep| matches!(step.role, Role::Read | Role::SideWrite | Role::Write);
+            let goes_elsewhere_too = |own: &JobStep| {
+                steps().any(|it| it.server != own.server && it.id.shape == own.id.shape)
+            };
+            steps().filter(|it| it.server == **server).filter(is_data).all(goes_elsewhere_too)
+        };
+        match target {
+            Target::Master => servers.first().filter(has_only_locks),
+            _ => servers.iter().skip(1).find(has_only_locks),
+        }
+    }
+
+    pub fn fleet_of(&self, copy: usize) -> usize {
+        self.fleets.iter().position(|it| it.copies.contains(&copy)).unwrap_or_default()
+    }
+}
+
+impl JobStep {
+    /// Whether a fault here can do what it cannot do at the steps around it.
+    pub fn matters(&self) -> bool {
+        self.is_shared || self.commits || self.role > Role::SideWrite
+    }
+}
+
+impl JobKind {
+    pub fn count(&self) -> usize {
+        self.done.values().map(Vec::len).sum()
+    }
+
+    pub fn count_of(&self, item: &Item) -> usize {
+        self.done.get(item).map_or(0, Vec::len)
+    }
+
+    pub fn place_of(&self, step: &StepId) -> Option<usize> {
+        self.steps.iter().position(|it| it.id == *step)
+    }
+
+    /// Returns the place of the step at which the job comes to its lock or its item, if it may take long to get there.
+    pub fn slow_entry(&self) -> Option<usize> {
+        let own = self.steps.iter().position(|it| it.names_item || it.role == Role::Take);
+        own.or_else(|| self.steps.iter().position(|it| it.is_shared))
+            .filter(|it| self.steps[*it].latest > SLOW_ENTRY)
+    }
+
+    /// Returns the places of the writes with which the job acts on what it has read: each first write after a read or a commit.
+    pub fn first_writes(&self) -> Vec<usize> {
+        let (mut all, mut is_first) = (Vec::new(), true);
+        for (place, step) in self.steps.iter().enumerate() {
+            if step.role == Role::Write && std::mem::take(&mut is_first) {
+                all.push(place);
+            }
+            is_first |= step.commits || step.role == Role::Read && step.is_shared;
+        }
+        all
+    }
+
+    /// Returns the step before which the job has read all that it needs, and has written the least.
+    pub fn middle(&self) -> &JobStep {
+        let follows_read = |place: &&usize| {
+            let mut since_write =
+                self.steps[..**place].iter().rev().take_while(|it| it.role != Role::Write);
+            since_write.any(|it| it.role == Role::Read && it.is_shared)
+        };
+        let all = self.first_writes();
+        &self.steps[all.iter().rfind(follows_read).or(all.last()).copied().unwrap_or_default()]
+    }
+}
+
+impl Expected {
+    /// Returns what `rival` is to this job, if that has this kind. `None` if the two cannot disturb each other.
+    pub fn meets(&self, kind: usize, rival: &Self) -> Option<RivalKind> {
+        let (has_other_item, other_kind) =
+            (self.item != rival.item, rival.kind.filter(|it| *it != kind));
+        let reads_other =
+            !self.reads.is_disjoint(&rival.names) || !rival.reads.is_disjoint(&self.names);
+        let can_meet = match has_other_item {
+            true => reads_other && rival.kind.is_some(),
+            false => !self.names.is_disjoint(&rival.names),
+        };
+        can_meet.then_some(RivalKind { has_other_item, other_kind })
+    }
+}

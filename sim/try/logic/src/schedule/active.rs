@@ -1,0 +1,447 @@
+//! One attempt while it lasts: from its first fault until the next attempt may begin.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use fencepost_faults::Action;
+use fencepost_product::{Act, Then};
+use fencepost_protocols::Purpose;
+use fencepost_search::{INSTANT, Phase, State, Sum, fault};
+use fencepost_world::SimTime;
+use fencepost_world::history::FaultId;
+
+use super::danger::Danger;
+use super::handover::{Successors, resumes_at};
+use super::injected::{COPY_RESTARTS_AFTER, Injected};
+use super::paused_holder::PausedHolder;
+use super::place::Place;
+use super::recovery::Recovery;
+use super::releases::Race;
+use super::view::{Activity, Commands, Transit, View};
+use crate::bounds::{Bounds, RECOVERY};
+use crate::log::{AttemptRecord, LONGEST_LAG};
+use crate::plan::{Arrival, Baseline, Until};
+use crate::step::Step;
+use crate::time::OPEN;
+
+/// Copies that never sleep place hundreds of orders a second. After so many in one attempt, the shop answers only
+/// at this interval.
+const MANY_ORDERS: u32 = 8;
+const SLOW_SHOP: Duration = Duration::from_millis(50);
+
+/// A healthy server can take this long for a statement.
+const SLOW_STATEMENT: Duration = Duration::from_millis(20);
+
+/// A load goes on slowly after so many requests during a fault.
+const ENOUGH_REQUESTS: usize = 3;
+
+/// A copy that fails at each start is not started for ever.
+const MOST_RESTARTS_EACH: usize = 3;
+
+/// One turn of the scheduler.
+pub struct Turn<'t> {
+    pub view: &'t View<'t>,
+    /// The nodes of the copies.
+    pub copies: &'t [String],
+    pub bounds: &'t Bounds,
+    /// Whether the run has finished no attempt yet.
+    pub is_first: bool,
+    pub commands: &'t mut Commands,
+}
+
+pub struct Active {
+    pub made: AttemptRecord,
+    baseline: Arc<Baseline>,
+    pub faults: Injected,
+    successors: Successors,
+    recovery: Recovery,
+    danger: Danger,
+    paused_holder: Option<PausedHolder>,
+    orders: u32,
+    restarts: usize,
+    /// How often a copy has waited for a rival after the first pair.
+    later_waits: usize,
+}
+
+impl Active {
+    pub fn begin(made: AttemptRecord, baseline: Arc<Baseline>, turn: &mut Turn<'_>) -> Self {
+        let (view, begins) = (turn.view, made.began + made.attempt.moment.delay);
+        let step = &view.steps[made.step];
+        let mut active = Self {
+            faults: Injected::new(begins),
+            successors: Successors::new(&made, view),
+            recovery: Recovery::new(&made, turn.is_first, &baseline, view),
+            danger: Danger::new(step.copy, &baseline, view),
+            paused_holder: None,
+            orders: 0,
+            restarts: 0,
+            later_waits: 0,
+            baseline,
+            made,
+        };
+        let attempt = &active.made.attempt;
+        match active.place(step, turn).first_faults() {
+            Some(_) if attempt.until == Until::RivalSendsIt => {
+                active.await_rival(&view.steps[active.made.step..], turn);
+            }
+            Some(placed) => {
+                active.faults.back = view.now + placed.back.unwrap_or(placed.over);
+                let first = active.faults.add(placed, attempt, view.now, turn.commands);
+                active.faults.awaiting = first.filter(|_| attempt.until != Until::Size);
+                active.made.fault = first;
+                active.slow_down(step, turn);
+                if active.made.attempt.new_rival == Some(Arrival::AtRisk) {
+                    active.remove_rivals(turn);
+                }
+            }
+            None => (active.made.ended, active.made.aftermath.is_settled) = (Some(view.now), true),
+        }
+        active
+    }
+
+    fn place<'p>(&'p self, step: &'p Step, turn: &Turn<'p>) -> Place<'p> {
+        let (attempt, baseline) = (&self.made.attempt, &*self.baseline);
+        Place { attempt, baseline, copies: turn.copies, step, view: turn.view }
+    }
+
+    pub fn hear(&mut self, transit: Transit, view: &View<'_>) {
+        let left = self.faults.delays_until().saturating_since(view.now);
+        self.danger.releases.follow(transit, left, view.commands);
+    }
+
+    /// Follows the events and the last `new` steps. Returns whether a fault has begun or ended.
+    pub fn turn(&mut self, activity: &[Activity], new: usize, turn: &mut Turn<'_>) -> bool {
+        let view = turn.view;
+        let (now, steps) = (view.now, &view.steps[view.steps.len() - new..]);
+        if self.made.ended.is_some() || now < self.faults.begins {
+            return false;
+        }
+        if now > self.faults.delays_until() {
+            self.danger.releases.delayed.clear();
+        }
+        self.made.aftermath.has_overlap |= view.lock.holders().len() > 1;
+        let hit = (&self.made, self.successors.copy);
+        self.danger.follow(new, hit, &self.faults, &self.baseline, view);
+        let mut has_changed = steps.iter().any(|step| self.slow_down(step, turn));
+        has_changed |= self.meet(steps, turn) || self.begin_pair(steps, turn);
+        let has_event = self.follow(activity, steps, view);
+        if self.made.attempt.is_named() {
+            return self.end_if_over(has_event, turn);
+        }
+        has_changed |=
+            (has_event || now >= self.faults.begins + self.made.size) && self.end_first_fault(turn);
+        has_changed |= self.resume_holder(activity, turn);
+        let has_expired = self.made.attempt.kills_copy() && activity.contains(&Activity::Expired);
+        has_changed |= self.restart_rivals(self.danger.is_unprotected || has_expired, turn);
+        self.await_recovery(turn) || has_changed
+    }
+
+    /// Returns whether one of these events ends the first fault.
+    fn follow(&mut self, activity: &[Activity], steps: &[Step], view: &View<'_>) -> bool {
+        let (mut has_event, now) = (false, view.now);
+        if let Some(written) = &mut self.recovery.written {
+            for step in steps {
+                written.follow(step);
+                has_event |= self.successors.follow_statement(step, self.made.attempt.until);
+            }
+        }
+        for &one in activity {
+            self.orders += u32::from(matches!(one, Activity::Ordered(_)));
+            if matches!(one, Activity::Acquired(_)) && self.made.aftermath.first_grant.is_none() {
+                self.made.aftermath.first_grant = Some(now);
+                if self.made.attempt.row.then.contains(&Then::MasterDiesAtGrant) {
+                    self.faults.over = now + self.faults.over.saturating_since(self.faults.begins);
+                }
+            }
+            let is_over = now > self.faults.over && self.danger.releases.delayed.is_empty();
+            self.recovery.follow(one, is_over, &self.baseline, view);
+            let known = (&*self.baseline, self.recovery.written.as_ref());
+            has_event |= self.faults.awaiting.is_some()
+                && self.successors.follow(one, &mut self.made, known, view);
+        }
+        has_event
+    }
+
+    /// The next named fault begins in the next hold, since the stock would not last for a recovery after each.
+    fn end_if_over(&mut self, has_event: bool, turn: &mut Turn<'_>) -> bool {
+        let now = turn.view.now;
+        let is_blocked = self.successors.awaits_death()
+            && !turn.view.lock.is_held()
+            && now >= self.recovery.last_change + LONGEST_LAG;
+        let is_over = match self.faults.awaiting {
+            None => now >= self.faults.over,
+            Some(_) => {
+                self.successors.has_waited(&mut self.made, turn.bounds, turn.view) || has_event
+            }
+        };
+        if !is_over {
+            return is_blocked && self.end_lasting(turn);
+        }
+        let first = self.faults.awaiting.take().filter(|_| !self.made.attempt.stays);
+        self.faults.lasting.extend(first.filter(|it| !self.faults.lasting.contains(it)));
+        self.end_lasting(turn);
+        if self.made.attempt.size.is_none() {
+            self.made.size = self.made.length(now);
+        }
+        (self.made.ended, self.made.aftermath.is_settled) = (Some(now), true);
+        true
+    }
+
+    /// Ends the attempt when the copies have recovered, or have had the time for it. Returns whether a fault has ended.
+    fn await_recovery(&mut self, turn: &mut Turn<'_>) -> bool {
+        let (view, now) = (turn.view, turn.view.now);
+        let is_settled = self.faults.absences.is_empty()
+            && !self.wants_pair(now)
+            && self.recovery.is_done(&self.made, &self.faults, &self.baseline, view);
+        if is_settled && self.end_lasting(turn) {
+            return true;
+        }
+        let near_miss = self.danger.near_miss(&self.made, self.later_waits, &self.baseline, view);
+        let is_over = is_settled
+            || now > self.recovery.deadline(&self.made, &self.faults, &self.baseline, view);
+        let (aftermath, written) = (&mut self.made.aftermath, self.recovery.written.as_ref());
+        let since_fault = |at: SimTime| at.saturating_since(self.faults.begins);
+        aftermath.near_miss = near_miss;
+        aftermath.behind = self.danger.releases.behind.map(|it| it.map(since_fault));
+        if aftermath.first_grant.is_none() && !view.lock.is_held() {
+            aftermath.blocked = now.saturating_since(self.recovery.last_change);
+        }
+        if is_over {
+            aftermath.kept_for = self.recovery.kept_for;
+            aftermath.is_locked_out = self.recovery.is_locked_out(view);
+
+            aftermath.has_finished =
+                !is_settled && written.is_some_and(|it| it.have_gone_on(self.faults.over));
+            // A service has no work once its load has ended.
+            aftermath.has_stopped = !is_settled
+                && view.load.is_none_or(|it| it.ended.is_none())
+                && self.recovery.has_stopped(&self.faults, &self.baseline, view);
+            (self.made.ended, aftermath.is_settled) = (Some(now), is_settled);
+        }
+        false
+    }
+
+    fn end(&mut self, faults: Vec<FaultId>, turn: &mut Turn<'_>) {
+        faults.into_iter().for_each(|it| turn.commands.end(it));
+        self.faults.over = turn.view.now;
+        self.recovery.start_again();
+    }
+
+    /// Returns whether there were any.
+    fn end_lasting(&mut self, turn: &mut Turn<'_>) -> bool {
+        let lasting = std::mem::take(&mut self.faults.lasting);
+        let has_some = !lasting.is_empty();
+        if has_some {
+            self.end(lasting, turn);
+        }
+        has_some
+    }
+
+    /// Returns whether that fault has lasted until now.
+    fn end_first_fault(&mut self, turn: &mut Turn<'_>) -> bool {
+        let Some(fault) = self.faults.awaiting.take() else { return false };
+        self.made.size = self.made.size.min(turn.view.now.saturating_since(self.faults.begins));
+        self.end(vec![fault], turn);
+        true
+    }
+
+    /// Begins the faults at the write, if this step is their moment. Returns whether it is.
+    fn slow_down(&mut self, step: &Step, turn: &mut Turn<'_>) -> bool {
+        let (attempt, now) = (&self.made.attempt, turn.view.now);
+        let is_first = now == self.made.began;
+        let is_own = match attempt.moment.kind.state {
+            _ if attempt.kills_copy() => !is_first,
+            State::Idle => true,
+            _ => step.copy == self.successors.copy,
+        };
+        let is_write = match self.baseline.uses_shop {
+            true => step.kind.phase == Phase::BeforeSending && step.kind.request.is_order(),
+            false if self.baseline.writes.is_some() => {
+                step.is(Phase::BeforeSending, Purpose::Write)
+            }
+            false => step.kind.state == State::Holding,
+        };
+        if self.made.was_slow || attempt.slow == Sum::default() || !is_own || !is_write {
+            return false;
+        }
+        let pause = (attempt.moment.delay + self.made.size).saturating_sub(INSTANT);
+        let not_before =
+            if is_first && attempt.row.act == Act::Pause { pause } else { Duration::ZERO };
+        for placed in self.place(step, turn).at_write(not_before) {
+            let since = now + placed.begins;
+            let fault = self.faults.add(placed, attempt, now, turn.commands);
+            if attempt.row.then.contains(&Then::ClientPauses) && attempt.slow.late.is_zero() {
+                self.paused_holder =
+                    fault.map(|pause| PausedHolder { pause, since, resumes: None });
+            }
+        }
+        self.made.was_slow = true;
+        self.recovery.start_again();
+        true
+    }
+
+    /// Ends the holder's pause early, if a rival is in the middle of its work. Returns whether it has.
+    fn resume_holder(&mut self, activity: &[Activity], turn: &mut Turn<'_>) -> bool {
+        let (now, hold) = (turn.view.now, self.baseline.hold);
+        let Some(holder) = self.paused_holder.take_if(|it| it.follow(activity, hold, now)) else {
+            return false;
+        };
+        let (length, lasted) =
+            (&mut self.made.attempt.slow.pause, now.saturating_since(holder.since));
+        let is_early = lasted < *length;
+        if is_early {
+            *length = lasted;
+            turn.commands.end(holder.pause);
+        }
+        is_early
+    }
+
+    /// Lets the copy go on if a rival is about to send the same statement. Returns whether it is.
+    fn meet(&mut self, steps: &[Step], turn: &mut Turn<'_>) -> bool {
+        let has_met = self.is_race()
+            && steps.iter().any(|it| it.kind == self.made.attempt.moment.kind)
+            && self.end_first_fault(turn);
+        self.made.pairs += usize::from(has_met);
+        has_met
+    }
+
+    /// No further pair follows if a lock keeps the rivals from the statement, or if the copies send it no more.
+    fn wants_pair(&self, now: SimTime) -> bool {
+        self.made.attempt.pairs.is_some_and(|it| {
+            (1..it.count).contains(&self.made.pairs) && self.later_waits / 2 < it.count
+        }) && now < self.faults.over + self.baseline.length
+    }
+
+    /// Stops the next copy that is about to send the statement. Returns whether there is one.
+    fn begin_pair(&mut self, steps: &[Step], turn: &mut Turn<'_>) -> bool {
+        let is_due = self.faults.awaiting.is_none()
+            && self.wants_pair(turn.view.now)
+            && turn.view.running().count() > 1;
+        let place = steps.iter().position(|it| is_due && it.kind == self.made.attempt.moment.kind);
+        let Some(place) = place else { return false };
+        self.later_waits += 1;
+        self.await_rival(&steps[place..], turn);
+        true
+    }
+
+    /// Stops the copy of the first step, unless a later step is that of its rival already.
+    fn await_rival(&mut self, steps: &[Step], turn: &mut Turn<'_>) {
+        let now = turn.view.now;
+        (self.successors.copy, self.faults.begins, self.faults.over) = (steps[0].copy, now, now);
+        if steps[1..].iter().any(|it| it.kind == steps[0].kind) {
+            (self.made.size, self.danger.has_rival) = (Duration::ZERO, true);
+            self.made.pairs += 1;
+        } else {
+            self.made.size = self.made.attempt.size.unwrap_or_default();
+            let placed = self.place(&steps[0], turn).first_faults();
+            self.faults.awaiting =
+                placed.and_then(|it| self.faults.add(it, &self.made.attempt, now, turn.commands));
+            self.made.fault = self.made.fault.or(self.faults.awaiting);
+        }
+    }
+
+    /// A rival with the lock stays, since its end would be a fault of its own.
+    fn remove_rivals(&mut self, turn: &mut Turn<'_>) {
+        let lock = &turn.view.lock;
+        for copy in turn.view.running() {
+            if copy != self.successors.copy && !lock.holds(copy) && !lock.owns(copy) {
+                let crash = Action::Crash { node: turn.copies[copy].clone() };
+                let absence = turn.commands.begin(fault(Duration::ZERO, Some(OPEN), crash));
+                self.faults.absences.push(absence);
+            }
+        }
+    }
+
+    /// Starts the rivals again if the lock is in danger, or if that time is over. Returns whether it has.
+    fn restart_rivals(&mut self, is_lost: bool, turn: &mut Turn<'_>) -> bool {
+        let (releases, over) = (&self.danger.releases, self.faults.over);
+        // A session ends only one time-out after the servers are back.
+        let has_gone_on = self.recovery.grants > 0 && !self.baseline.facts.has_sessions;
+        let is_over =
+            releases.delayed.is_empty() && (has_gone_on || turn.view.now > over + RECOVERY);
+        let is_due = match releases.race {
+            Some(Race::Beside(release)) => !releases.delayed.contains(&release),
+            _ => is_lost || self.danger.is_outdated || is_over,
+        };
+        if self.faults.absences.is_empty() || !is_due {
+            return false;
+        }
+        let absences = std::mem::take(&mut self.faults.absences);
+        self.end(absences, turn);
+        self.faults.over = self.faults.over.max(over);
+        true
+    }
+
+    /// Returns the copy whose order the store holds back. The network could not let it go at an event.
+    pub fn late_copy(&self) -> Option<usize> {
+        (self.faults.awaiting.is_some() && self.made.attempt.row.act == Act::LateWrite)
+            .then_some(self.successors.copy)
+    }
+
+    /// Whether two copies shall send their statement at the same instant.
+    pub fn is_race(&self) -> bool {
+        self.made.attempt.until == Until::RivalSendsIt
+    }
+
+    /// Returns when a fault ends if no event comes before.
+    pub fn next_time(&self) -> Option<SimTime> {
+        resumes_at(&self.made).or_else(|| self.paused_holder?.resumes)
+    }
+
+    /// Returns the real server that is stalled, and until when.
+    pub fn stalled_server(&self) -> Option<(&str, SimTime)> {
+        let (server, _) = self.made.attempt.moment.kind.request.statement.as_ref()?;
+        let until = self.faults.begins + self.made.size;
+        if self.is_race() && self.faults.awaiting.is_none() {
+            return Some((server, until + SLOW_STATEMENT));
+        }
+        (self.made.attempt.row.act == Act::SlowDisk).then_some((server, until))
+    }
+
+    /// Returns the least time between two answers of the shop.
+    pub fn shop_interval(&self) -> Duration {
+        let is_busy = self.orders > MANY_ORDERS
+            && !self.made.attempt.is_named()
+            && (self.baseline.hold < SLOW_SHOP || self.baseline.facts.is_role);
+        if is_busy { SLOW_SHOP.min(self.baseline.expiry.enough() / 20) } else { Duration::ZERO }
+    }
+
+    /// Whether more requests of the load would show nothing new before the fault is over. `steps` counts those of the run.
+    pub fn has_enough_load(&self, steps: usize, now: SimTime) -> bool {
+        let attempt = &self.made.attempt;
+        let requests = ENOUGH_REQUESTS.saturating_mul(self.baseline.steps_of_grant);
+        attempt.is_named()
+            || (now < self.faults.over || self.recovery.grants == 0)
+                && !attempt.moment.is_before_last_write()
+                && attempt.pairs.is_none()
+                && (attempt.kills_copy()
+                    || attempt.hits_servers()
+                    || steps > self.made.step.saturating_add(requests))
+    }
+
+    /// A copy has ended with an error. Returns when it starts again, as it would under systemd.
+    pub fn restart(&mut self, copies: usize, now: SimTime) -> Option<SimTime> {
+        self.restarts += 1;
+        let is_cut_off = self.made.attempt.hits_servers() || self.made.attempt.row.act == Act::Cut;
+        let back = if is_cut_off { self.faults.back.max(now) } else { now };
+        let at =
+            (self.restarts <= MOST_RESTARTS_EACH * copies).then(|| back + COPY_RESTARTS_AFTER)?;
+        (self.faults.over, self.recovery.clean_grants) = (self.faults.over.max(at), 0);
+        Some(at)
+    }
+
+    /// The run has ended before the attempt. Copies that have done all their work have got over the fault.
+    pub fn break_off(mut self, have_all_ended: bool, now: SimTime) -> AttemptRecord {
+        let has_gone_on = match &self.recovery.written {
+            Some(written) => written.have_gone_on(self.faults.over),
+            None => self.made.aftermath.first_grant.is_some(),
+        };
+        let aftermath = &mut self.made.aftermath;
+
+        aftermath.has_finished = have_all_ended && now >= self.faults.over && has_gone_on;
+        if self.made.attempt.is_named() && self.made.attempt.size.is_none() {
+            self.made.size = self.made.length(now);
+        }
+        self.made
+    }
+}

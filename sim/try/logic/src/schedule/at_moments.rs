@@ -1,0 +1,154 @@
+//! Says when each attempt of a series begins: at its moment, once the copies have recovered from the last one.
+
+use fencepost_product::Need;
+use fencepost_search::{Phase, is_cut};
+
+use super::rivals::Rivals;
+use super::view::{Commands, View};
+use crate::log::{AttemptRecord, NearMiss};
+use crate::plan::{Attempt, Moment, Series};
+use crate::settings::Settings;
+use crate::step::Step;
+
+/// An attempt that no rival has met is made up to this many times in one run.
+const MOST_TRIES: u32 = 4;
+
+struct Due {
+    entry: usize,
+    tries: u32,
+    /// It lets so many of its moments pass, so that the next try meets the rivals at another phase.
+    skips: u32,
+    /// Whether a like step can take the place of its moment.
+    may_move: bool,
+}
+
+pub struct AtMoments<'p> {
+    series: &'p Series,
+    is_saved: bool,
+    due: Vec<Due>,
+    rivals: Rivals,
+    /// The number of tries that the last attempt has had, and the number of all attempts so far.
+    tries: u32,
+    made: usize,
+}
+
+impl<'p> AtMoments<'p> {
+    pub fn new(series: &'p Series) -> Self {
+        let attempts = series.attempts.iter().enumerate().filter(|_| series.most != Some(0));
+        let due = |(entry, it): (usize, &Attempt)| Due {
+            entry,
+            tries: 0,
+            skips: it.pairs.map_or(0, |it| it.skips),
+            may_move: true,
+        };
+        Self {
+            series,
+            is_saved: series.is_saved(),
+            due: attempts.map(due).collect(),
+            rivals: Rivals::default(),
+            tries: 0,
+            made: 0,
+        }
+    }
+
+    pub const fn has_more(&self) -> bool {
+        !self.due.is_empty()
+    }
+
+    /// Returns the attempt that begins at this step, if there is one.
+    pub fn next(
+        &mut self,
+        place: usize,
+        view: &View<'_>,
+        commands: &mut Commands,
+    ) -> Option<AttemptRecord> {
+        let (series, is_saved, step) = (self.series, self.is_saved, &view.steps[place]);
+        // A line and the request that follows it come in one turn. So a line is never too old for a fault.
+        let is_current = step.at == view.now || step.kind.phase == Phase::Start;
+        // A service that does not listen yet is no rival.
+        let has_rival = view.running().count() > 1 && !view.load.is_some_and(|it| it.misses_copy);
+        let are_ready =
+            !series.times_rivals || self.rivals.are_ready(series.baseline.facts.round, view.now);
+        if !(is_current && has_rival && are_ready) {
+            return None;
+        }
+        let is_at_leader = view.lock.home.is_some() && view.lock.home == step.server;
+        let found = self.due.iter_mut().position(|due| {
+            let attempt = &series.attempts[due.entry];
+            let misses = is_at_leader && attempt.needs_copy_at_follower(&series.baseline);
+            // The pairs need all orders of a run.
+            let is_late = attempt.pairs.is_some() && self.made > 0;
+            // In a changed program, it would take the turn of an attempt that the failure needs.
+            let is_spare = is_saved && attempt.began_after.is_none();
+            let is_at = (attempt.moment.is_at(step) || due.may_move && has_moved(attempt, step))
+                && !misses
+                && !is_late
+                && !is_spare;
+            let passes = is_at && due.skips > 0;
+            due.skips -= u32::from(passes);
+            is_at && !passes
+        })?;
+        let Due { entry, tries, .. } = self.due.remove(found);
+        self.rivals.let_come(commands);
+        self.tries = tries + 1;
+        let mut attempt = series.attempts[entry].clone();
+        if !attempt.moment.is_at(step) {
+            attempt.moment = Moment::of(step).later_by(attempt.moment.delay);
+        }
+        Some(AttemptRecord::new(attempt, entry, place, view.now))
+    }
+
+    /// Follows the new steps, and stops the rivals that sleep. Returns whether it has stopped any.
+    pub fn time_rivals(
+        &mut self,
+        new: &[Step],
+        is_free: bool,
+        (copies, view): (&[String], &View<'_>),
+        commands: &mut Commands,
+    ) -> bool {
+        self.rivals.follow(new);
+        self.series.times_rivals
+            && is_free
+            && self.has_more()
+            && self.rivals.stop(copies, view, commands)
+    }
+
+    /// An attempt is over. It comes again after a near miss, and some attempts are the last of their run.
+    pub fn close(&mut self, made: &AttemptRecord, settings: &Settings, view: &View<'_>) {
+        let (aftermath, facts) = (made.aftermath, &self.series.baseline.facts);
+        self.made += 1;
+        // A pool would mostly lend the same connection again. A stall changes that.
+        if aftermath.near_miss.is_some_and(|it| it != NearMiss::Pooled) && self.tries < MOST_TRIES {
+            let may_move = made.attempt.moment != self.series.attempts[made.entry].moment;
+            self.due.push(Due {
+                entry: made.entry,
+                tries: self.tries,
+                skips: self.tries - 1,
+                may_move,
+            });
+        }
+        // A failover and a counter that has gone back would change the results of later attempts.
+        // So would a server that is still away: TCP can need as long to recover as its cut has lasted.
+        // A lock that its copy has failed to free would keep the rivals out.
+        let has_memory = is_cut(made.attempt.row.act)
+            || made.attempt.keeps_server_down()
+            || facts.has(Need::Replicas)
+            || view.lock.has_tokens && !facts.has_sessions;
+        let has_lost = self.series.ends_at_loss && view.observations.shop.has_sold_twice;
+        let is_last = !aftermath.is_settled
+            || aftermath.kept_for.is_some()
+            || made.has_target() && made.attempt.hits_servers() && has_memory
+            || aftermath.has_overlap && (settings.has_verify || has_lost)
+            || made.pairs > 1
+            || view.is_half_full()
+            || self.series.most == Some(self.made);
+        if is_last {
+            self.due.clear();
+        }
+    }
+}
+
+/// Whether the program has changed since its plan was saved, and this step has taken the place of the moment.
+fn has_moved(attempt: &Attempt, step: &Step) -> bool {
+    attempt.began_after.is_some_and(|grants| step.grants > grants) && attempt.moment.resembles(step)
+}

@@ -1,0 +1,172 @@
+//! Watches for a near miss: an attempt that was harmless only by chance. No rival came at one of these times:
+//!
+//! * A copy was paused, worked without the lock, or worked under a session that it had given up.
+//! * After an outage, a copy relied on an answer older than its lease. On ZooKeeper, that does not count if all copies resumed their sessions quickly.
+//! * A cut delayed the grant of a real server for most of its lease.
+//! * The late write of a crashed copy could outlast its lease.
+//! * A release was late, and its copy could ask again with the same value on another connection.
+
+use std::collections::BTreeSet;
+
+use fencepost_product::{Act, Need};
+use fencepost_search::table::CUT;
+use fencepost_search::{Phase, State};
+use fencepost_world::SimTime;
+
+use super::injected::Injected;
+use super::outdated::{has_old_place, has_old_vote, is_late_grant, is_unconfirmed};
+use super::releases::{LateReleases, Race};
+use super::view::View;
+use crate::lease::Expiry;
+use crate::log::{AttemptRecord, LockState, NearMiss};
+use crate::plan::{Attempt, Baseline};
+use crate::step::Step;
+
+#[derive(Default)]
+pub struct Danger {
+    /// Whether any rival has wanted the lock while the faults lasted.
+    pub has_rival: bool,
+    /// Whether one has had it while the first fault lasted.
+    has_rival_held: bool,
+    unprotected_before: u32,
+    pub is_unprotected: bool,
+    pub is_outdated: bool,
+    lost_sessions_before: u32,
+    /// The copies that a server has answered soon after the outage.
+    reconnected: BTreeSet<usize>,
+    pub releases: LateReleases,
+}
+
+/// Returns how often a copy has worked without the lock so far.
+const fn unprotected(lock: &LockState, baseline: &Baseline) -> u32 {
+    lock.unprotected + if baseline.are_grants_seen { lock.ungranted } else { 0 }
+}
+
+impl Danger {
+    pub fn new(copy: usize, baseline: &Baseline, view: &View<'_>) -> Self {
+        Self {
+            has_rival: view.running().any(|it| it != copy && view.waits_in_server(it)),
+            unprotected_before: unprotected(&view.lock, baseline),
+            lost_sessions_before: view.lock.lost_sessions,
+            ..Self::default()
+        }
+    }
+
+    /// Follows the last `new` steps of the run. The fault has hit `copy`.
+    pub fn follow(
+        &mut self,
+        new: usize,
+        (made, copy): (&AttemptRecord, usize),
+        faults: &Injected,
+        baseline: &Baseline,
+        view: &View<'_>,
+    ) {
+        let (now, steps) = (view.now, &view.steps[view.steps.len() - new..]);
+        let is_rival = |other: usize| {
+            other != copy
+                && (view.lock.copies[other].state != State::Idle
+                    || steps.iter().any(|it| it.copy == other && !it.kind.request.is_ping))
+        };
+        self.has_rival |= now <= faults.over && view.running().any(is_rival);
+        self.has_rival_held |=
+            now <= faults.begins + made.size && view.lock.holders().iter().any(|it| *it != copy);
+        self.is_outdated |= (0..new).any(|later| {
+            let past = &view.steps[..view.steps.len() - later];
+            relies_on_old_answer(past, (&made.attempt, copy), faults.begins, baseline)
+        });
+        if now > faults.back && now < faults.back + baseline.facts.lease.unwrap_or_default() / 3 {
+            let answers = steps
+                .iter()
+                .filter(|it| it.kind.phase == Phase::Coming && !it.kind.request.is_of_shop);
+            self.reconnected.extend(answers.map(|it| it.copy));
+        }
+        let others_keep_it = baseline.facts.has(Need::IndependentServers)
+            && made.attempt.row.act != Act::Pause
+            && (!view.lock.is_held()
+                || 2 * view.lock.servers_with_lock >= baseline.facts.servers.len());
+        self.is_unprotected |=
+            unprotected(&view.lock, baseline) > self.unprotected_before && !others_keep_it;
+    }
+
+    /// A new leader gives each session its whole time-out again. If all copies are back within a third of it, the order
+    /// of their reconnects does not matter.
+    fn have_resumed_sessions(&self, baseline: &Baseline, view: &View<'_>) -> bool {
+        baseline.facts.leader_event.is_some()
+            && view.lock.lost_sessions == self.lost_sessions_before
+            && view.running().all(|it| self.reconnected.contains(&it))
+    }
+
+    /// `later_waits` says how often a copy has waited for a rival after the first pair.
+    pub fn near_miss(
+        &self,
+        made: &AttemptRecord,
+        later_waits: usize,
+        baseline: &Baseline,
+        view: &View<'_>,
+    ) -> Option<NearMiss> {
+        let has_tokens = view.lock.has_tokens && !baseline.has_unfenced_order;
+        let attempt @ Attempt { row, moment, .. } = &made.attempt;
+        if made.aftermath.has_overlap {
+            None
+        } else if attempt.pairs.is_some() {
+            // Only the last statement of a run may go alone.
+            (baseline.has_rare_rivals() && later_waits > made.pairs).then_some(NearMiss::Unrivalled)
+        } else if self.is_unprotected {
+            Some(NearMiss::Unprotected)
+        } else if row.act == Act::LateWrite
+            && attempt.kills_copy()
+            && moment.is_before_write()
+            && !has_tokens
+            && matches!(baseline.expiry, Expiry::After(lease) if baseline.silence + made.size >= lease)
+        {
+            Some(NearMiss::Outlasting)
+        } else if let Some(race) = self.releases.race
+            && !may_replace_master(made, baseline)
+            && !has_tokens
+        {
+            Some(if race == Race::Behind { NearMiss::Pooled } else { NearMiss::Overtaken })
+        } else if self.is_outdated && !self.have_resumed_sessions(baseline, view) {
+            Some(NearMiss::Outdated)
+        } else {
+            let may_be_alone =
+                baseline.has_rare_rivals() || baseline.writes.is_some() || baseline.has_load;
+            let is_alone = may_be_alone && !self.has_rival && !baseline.is_scheduled;
+            let is_untaken =
+                baseline.is_outside_hold(moment) && !self.has_rival_held && !baseline.is_scheduled;
+            let has_stopped = matches!(row.act, Act::Pause | Act::SlowDisk);
+            (has_stopped && (is_alone || is_untaken) && !moment.is_before_last_write())
+                .then_some(NearMiss::Unrivalled)
+        }
+    }
+}
+
+fn relies_on_old_answer(
+    steps: &[Step],
+    (attempt, copy): (&Attempt, usize),
+    begins: SimTime,
+    baseline: &Baseline,
+) -> bool {
+    let ((Expiry::After(lease), _) | (_, Some(lease))) = (baseline.expiry, baseline.real_lease)
+    else {
+        return false;
+    };
+    // fencepost does not see whether a real server has kept the lock meanwhile.
+    if baseline.real_lease.is_some() && attempt.row == CUT {
+        let most = lease - baseline.hold.min(lease / 3);
+        return steps.last().is_some_and(|it| it.copy == copy)
+            && is_late_grant(steps, most, begins);
+    }
+    let has_sessions = baseline.facts.has_sessions || baseline.real_lease.is_some();
+    // The last request to a server that stays down grows old, and is no vote.
+    let has_votes = baseline.facts.has(Need::IndependentServers) && !attempt.keeps_server_down();
+    attempt.hits_servers()
+        && (is_unconfirmed(steps, lease)
+            || has_sessions && has_old_place(steps, lease)
+            || has_votes && has_old_vote(steps, lease, begins))
+}
+
+/// Whether a delayed request may find its server restarted or replaced.
+fn may_replace_master(made: &AttemptRecord, baseline: &Baseline) -> bool {
+    let is_short = baseline.facts.failover_race().is_some_and(|it| made.size <= it.start);
+    made.attempt.hits_servers() && !(made.attempt.row.act == Act::Cut && is_short)
+}

@@ -1,0 +1,144 @@
+//! Follows the rivals while the first fault of an attempt waits for them, and says when it ends.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use fencepost_product::{Act, Then};
+use fencepost_protocols::Purpose;
+use fencepost_search::Phase;
+use fencepost_world::SimTime;
+
+use super::view::{Activity, View};
+use crate::bounds::{Bounds, SHOWS_WITHIN, SLOW_RIVAL};
+use crate::log::AttemptRecord;
+use crate::plan::{Baseline, Orders, Trigger, Until};
+use crate::step::Step;
+
+/// A named fault waits at least for this long for the work of the next holder.
+const WORK: Duration = Duration::from_secs(5);
+
+pub struct Successors {
+    /// The copy that the fault has hit.
+    pub copy: usize,
+    /// The rivals that have got the lock since.
+    granted: BTreeSet<usize>,
+    /// The copies that have read from a real server since.
+    readers: BTreeSet<usize>,
+    /// The server that had last granted the lock when the fault began.
+    master: Option<String>,
+    /// Whether the next grant is the one at which the master dies.
+    awaits_death: bool,
+}
+
+impl Successors {
+    pub fn new(made: &AttemptRecord, view: &View<'_>) -> Self {
+        Self {
+            copy: view.steps[made.step].copy,
+            granted: BTreeSet::new(),
+            readers: BTreeSet::new(),
+            master: view.lock.home.clone(),
+            awaits_death: made.attempt.row.then.contains(&Then::MasterDiesAtGrant),
+        }
+    }
+
+    pub const fn awaits_death(&self) -> bool {
+        self.awaits_death
+    }
+
+    /// After a change of master, the last holder has to get the lock anew like every other copy.
+    const fn is_rival(&self, copy: usize, made: &AttemptRecord) -> bool {
+        copy != self.copy || made.attempt.hits_servers()
+    }
+
+    /// Returns whether this step with a real server ends the fault.
+    pub fn follow_statement(&mut self, step: &Step, until: Until) -> bool {
+        if step.is(Phase::Coming, Purpose::Read) || step.is(Phase::Coming, Purpose::Lock) {
+            self.readers.insert(step.copy);
+        }
+        until == Until::RivalWorks
+            && step.copy != self.copy
+            && self.readers.contains(&step.copy)
+            && step.is(Phase::BeforeSending, Purpose::Write)
+    }
+
+    /// Returns whether this event ends the fault. `written` has the writes to real servers, if the data is there.
+    pub fn follow(
+        &mut self,
+        activity: Activity,
+        made: &mut AttemptRecord,
+        (baseline, written): (&Baseline, Option<&Orders>),
+        view: &View<'_>,
+    ) -> bool {
+        let (until, act, trigger) =
+            (made.attempt.until, made.attempt.row.act, made.attempt.trigger);
+        let is_failover = act == Act::Failover;
+        match activity {
+            Activity::Acquired(copy) if std::mem::take(&mut self.awaits_death) => {
+                (self.copy, made.handover.wanted) = (copy, None);
+            }
+            // The old master grants the lock until it learns of the failover.
+            Activity::Acquired(_) if is_failover && view.lock.home == self.master => {}
+            Activity::Acquired(copy) if self.is_rival(copy, made) => {
+                self.granted.insert(copy);
+                made.handover.granted.get_or_insert(view.now);
+            }
+            // Only real time lets a copy go on after its pause has begun.
+            Activity::Left(copy) if copy == self.copy && act == Act::Pause => {
+                made.handover.is_missed |= made.handover.granted.is_none()
+                    && trigger.is_some_and(|it| it != Trigger::Order);
+            }
+            Activity::Reads(copy) => made.handover.has_read |= self.granted.contains(&copy),
+            Activity::Expired => made.handover.has_expired = true,
+            _ => {}
+        }
+        let is_at_shop = matches!(trigger, Some(Trigger::Read | Trigger::Order));
+        let by_rival = match (until, activity, written) {
+            (Until::RivalSendsIt, ..) => return false,
+            (Until::HoldEnds, Activity::Left(copy), _) if copy == self.copy => return true,
+            (_, Activity::Left(copy), Some(written)) => {
+                return copy != self.copy && written.has_one_of(copy);
+            }
+            (.., Some(_)) => return false,
+            // A hold without an order shows nothing: the stock may have run out.
+            (_, Activity::Left(_), _) if is_failover && is_at_shop => return false,
+            (Until::RivalWorks, Activity::Acquired(copy), _) if !baseline.uses_shop => copy,
+            (Until::RivalWorks, Activity::Reads(copy), _)
+            | (Until::RivalOrders, Activity::Orders(copy), _)
+            | (_, Activity::Ordered(copy) | Activity::Left(copy), _) => copy,
+            _ => return false,
+        };
+        made.handover.is_complete |= self.granted.contains(&by_rival);
+        made.handover.is_complete
+    }
+
+    /// Whether a named fault has waited for long enough. It has no size, since no earlier run has shown the lease.
+    pub fn has_waited(&self, made: &mut AttemptRecord, bounds: &Bounds, view: &View<'_>) -> bool {
+        let (now, expiry, lasted) = (view.now, view.lock.expiry, made.length(view.now));
+        let is_wanted = view.lock.waiting().any(|it| self.is_rival(it, made));
+        made.handover.is_wanted = is_wanted;
+        made.handover.wanted = made.handover.wanted.or(is_wanted.then_some(now));
+        let patience = match made.attempt.row.act {
+            Act::Failover => bounds.until_moved(expiry),
+            _ if made.attempt.hits_servers() => bounds.until_replaced(expiry),
+            _ if made.ends_lease() => bounds.until_taken(expiry),
+            _ => expiry.until_renewed(),
+        };
+        let has_waited = match (made.handover.granted, made.handover.wanted) {
+            (Some(at), _) => now >= at + WORK.max(3 * made.usual_hold.unwrap_or_default()),
+            (None, Some(at)) => now >= at + patience,
+            (None, None) => lasted >= patience.saturating_add(SLOW_RIVAL),
+        };
+        let is_alone = !view.alive().any(|it| self.is_rival(it, made));
+        has_waited
+            || made.handover.is_missed
+            || resumes_at(made).is_some_and(|at| at <= now)
+            || lasted >= bounds.longest_fault(expiry)
+            || is_alone && lasted >= SHOWS_WITHIN
+    }
+}
+
+/// Returns when the stopped copy goes on, if the clock decides that.
+pub fn resumes_at(made: &AttemptRecord) -> Option<SimTime> {
+    let Until::RivalHolds(time) = made.attempt.until else { return None };
+    Some(made.handover.granted? + time)
+}

@@ -1,0 +1,191 @@
+//! Says when the copies work as they did before an attempt.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use fencepost_search::table::EVERYDAY;
+use fencepost_search::{Phase, is_of_clock};
+use fencepost_world::SimTime;
+
+use super::injected::Injected;
+use super::view::{Activity, View};
+use crate::bounds::RECOVERY;
+use crate::lease::{Expiry, LONGEST_LEASE};
+use crate::log::{AttemptRecord, LockState};
+use crate::plan::{Baseline, Orders};
+
+/// The copies have recovered after this many grants without an overlap.
+const CLEAN_GRANTS: u32 = 2;
+
+/// An attempt is also over after this many grants with one.
+const MOST_GRANTS: u32 = 12;
+
+pub struct Recovery {
+    /// The grants since the faults are over, and those of them since the last overlap. The orders of a leader count too.
+    pub grants: u32,
+    pub clean_grants: u32,
+    /// The copies that have got these grants.
+    served: BTreeSet<usize>,
+    /// See [`Aftermath::kept_for`](crate::log::Aftermath::kept_for).
+    pub kept_for: Option<Duration>,
+    pub last_change: SimTime,
+    pub written: Option<Orders>,
+    /// How many more orders the run without faults has placed at the shop.
+    orders_left: usize,
+    /// Whether this is the first attempt of its run, so that the copies have all their work before them.
+    is_first: bool,
+    /// Whether one of RedLock's servers stays down.
+    lacks_server: bool,
+}
+
+impl Recovery {
+    pub fn new(made: &AttemptRecord, is_first: bool, baseline: &Baseline, view: &View<'_>) -> Self {
+        let begins = made.began + made.attempt.moment.delay;
+        let written = baseline.writes.as_ref().map(|it| it.orders(view.steps));
+        let orders = view
+            .steps
+            .iter()
+            .filter(|it| it.kind.phase == Phase::Sent && it.kind.request.is_order());
+        Self {
+            grants: 0,
+            clean_grants: 0,
+            served: BTreeSet::new(),
+            kept_for: None,
+            last_change: begins,
+            written,
+
+            orders_left: baseline.orders.saturating_sub(orders.count()),
+            is_first,
+            lacks_server: made.attempt.keeps_server_down(),
+        }
+    }
+
+    /// A fault has begun or ended, so the earlier grants no longer count.
+    pub const fn start_again(&mut self) {
+        (self.grants, self.clean_grants) = (0, 0);
+    }
+
+    /// `is_over` says whether all faults are over, and all delayed messages have arrived.
+    pub fn follow(
+        &mut self,
+        activity: Activity,
+        is_over: bool,
+        baseline: &Baseline,
+        view: &View<'_>,
+    ) {
+        // Without lines, the vote of one server looks like a grant. Only an order shows that the copy had a majority.
+        let needs_order =
+            self.lacks_server && baseline.uses_shop && !view.observations.lines.has_any;
+        if needs_order && !matches!(activity, Activity::Ordered(_)) {
+            return;
+        }
+        let is_progress = matches!(activity, Activity::Acquired(_))
+            || matches!(activity, Activity::Ordered(_)) && (baseline.facts.is_role || needs_order);
+        if matches!(activity, Activity::Ordered(_)) {
+            self.orders_left = self.orders_left.saturating_sub(1);
+        }
+        if is_progress && is_over {
+            if let Activity::Acquired(copy) = activity {
+                self.served.insert(copy);
+                let kept_for = view.lock.kept_for.filter(|_| baseline.frees_lock);
+                self.kept_for = kept_for.and(self.kept_for.max(kept_for));
+            }
+            self.grants += 1;
+            let is_clean = is_in_order(&view.lock, baseline) && self.kept_for.is_none();
+            self.clean_grants = if is_clean { self.clean_grants + 1 } else { 0 };
+        }
+        if is_progress || matches!(activity, Activity::Left(_)) {
+            self.last_change = view.now;
+        }
+    }
+
+    pub fn is_done(
+        &self,
+        made: &AttemptRecord,
+        faults: &Injected,
+        baseline: &Baseline,
+        view: &View<'_>,
+    ) -> bool {
+        let (now, facts) = (view.now, &baseline.facts);
+        let has_gone_on = self.clean_grants >= CLEAN_GRANTS || self.grants >= MOST_GRANTS;
+        if self.written.as_ref().is_some_and(|it| it.last() <= faults.over) {
+            return false;
+        }
+        // No message shows when a client of a real server looks at its clock. It does so within a lease.
+        if is_of_clock(made.attempt.row.act)
+            && baseline.locks_on_real_server()
+            && facts.lease.is_some_and(|it| made.size > it / 3 && now < faults.begins + it)
+        {
+            return false;
+        }
+        if !facts.is_role {
+            // A queue serves each copy in turn. One that it has left out still repeats a request, and the next
+            // fault would use up its retries.
+            let has_straggler = facts.has_sessions
+                && now < faults.over + RECOVERY
+                && view.running().any(|it| !self.served.contains(&it));
+            return now > faults.over && has_gone_on && !has_straggler;
+        }
+        // A fault can stop the renewals of a leader. That shows when its lease ends.
+        let aftermath = baseline.expiry.until_renewed().min(LONGEST_LEASE);
+        now > faults.over + aftermath && (has_gone_on || !baseline.uses_shop && view.lock.is_held())
+    }
+
+    /// Whether the copies have stopped their orders, although they have work left. The judge sees neither the lock of a
+    /// job, nor a holder that keeps its lock and does nothing.
+    pub fn has_stopped(&self, faults: &Injected, baseline: &Baseline, view: &View<'_>) -> bool {
+        // A holder may have ended an order or two since the faults. The deadline counts from the last of them.
+        let has_work = match &self.written {
+            Some(written) => {
+                written.have_stopped(if baseline.has_jobs { faults.over } else { view.now })
+            }
+            None => self.orders_left > 1,
+        };
+        if self.lacks_server {
+            // A copy that fails at the first server sends nothing, so its wait does not show.
+            let grants = view.steps.last().map_or(0, |it| it.grants);
+            let has_holds_left =
+                !baseline.uses_shop && self.written.is_none() && grants + 1 < baseline.grants;
+            let is_wanted = view.observations.lines.has_any
+                && !view.lock.is_held()
+                && view.lock.waits_since().is_some_and(|it| view.now > it + RECOVERY);
+            // No run waits for the end of a longer lease.
+            return !matches!(baseline.expiry, Expiry::After(it) if it > LONGEST_LEASE)
+                && (is_wanted || self.is_first && (has_work || has_holds_left));
+        }
+        let is_kept = view.lock.is_held() && view.lock.waits_since().is_some();
+        self.is_first && has_work && (baseline.has_jobs || is_kept)
+    }
+
+    /// Whether a copy has taken all grants with a lock that it has failed to free, while a rival waits.
+    pub fn is_locked_out(&self, view: &View<'_>) -> bool {
+        let has_rival = view.lock.waiting().any(|it| !self.served.contains(&it));
+        self.grants >= MOST_GRANTS && self.served.len() == 1 && has_rival && self.kept_for.is_some()
+    }
+
+    /// Returns the time after which the attempt no longer waits for the copies.
+    pub fn deadline(
+        &self,
+        made: &AttemptRecord,
+        faults: &Injected,
+        baseline: &Baseline,
+        view: &View<'_>,
+    ) -> SimTime {
+        let servers = if made.attempt.hits_servers() { RECOVERY } else { Duration::ZERO };
+        let is_lease_seen = self.lacks_server && baseline.expiry != Expiry::Unknown;
+        let may_expire = !is_lease_seen && self.has_stopped(faults, baseline, view);
+        let unseen_lease = if may_expire { LONGEST_LEASE } else { Duration::ZERO };
+        let patience =
+            baseline.facts.stuck_after.max(unseen_lease) + servers + 2 * (baseline.hold + EVERYDAY);
+        faults.over.max(self.written.as_ref().map_or(self.last_change, Orders::last)) + patience
+    }
+}
+
+/// Whether at most one copy takes itself for the holder, and is right.
+fn is_in_order(lock: &LockState, baseline: &Baseline) -> bool {
+    match lock.holders()[..] {
+        [] => true,
+        [holder] => lock.owns(holder) || !baseline.are_grants_seen,
+        _ => false,
+    }
+}

@@ -1,0 +1,399 @@
+//! Makes the faults of one round, one after the other, and lets the rival come meanwhile.
+
+use std::collections::VecDeque;
+use std::time::Duration;
+
+use fencepost_core::machine::ConnectionId;
+use fencepost_faults::{Action, Groups};
+use fencepost_product::{Act, Target};
+use fencepost_search::table::{EVERYDAY, NO_ANSWER, SIGTERM};
+use fencepost_search::{INSTANT, Phase, fault};
+use fencepost_world::SimTime;
+use fencepost_world::history::FaultId;
+use tracing::debug;
+
+use super::service::Supply;
+use super::turn::{Pair, Turn};
+use crate::bounds::GRACE;
+use crate::log::{Job, Played};
+use crate::plan::{Order, Role, Round};
+use crate::schedule::injected::COPY_RESTARTS_AFTER;
+use crate::schedule::view::{Command, ORDER, Process};
+use crate::time::OPEN;
+
+/// The last rival comes this long before the end of a delay, when the least of a lease is left.
+const LAST_CALL: Duration = Duration::from_millis(50);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Effect {
+    Pause,
+    /// The request waits, and its process runs on.
+    Late,
+    Cut,
+    SlowDisk,
+    SlowMessages,
+    Reset,
+    Crash,
+    LateAndCrash,
+    HostLost,
+    Clock(Act, Target),
+    Sigterm,
+    NoAnswer,
+    ServerDown,
+    SplitVote,
+    Abreast,
+    /// The job goes on to its end.
+    Rest,
+}
+
+/// The request at which a fault begins.
+#[derive(Clone, Debug)]
+pub struct Hit {
+    pub copy: usize,
+    pub server: String,
+    pub request: String,
+    /// Its id, if it is still unsent.
+    pub unsent: Option<u64>,
+    /// Its connection, if it is sent.
+    pub connection: Option<ConnectionId>,
+    /// The place of its job, unless the job begins with it.
+    pub job: Option<usize>,
+}
+
+pub struct Faults {
+    hit: Hit,
+    effects: VecDeque<(Effect, Duration)>,
+    /// When the first of the effects began, and the fault that ends with it.
+    since: Option<SimTime>,
+    current: Option<FaultId>,
+    /// The faults that end after the probe.
+    pub lasting: Vec<FaultId>,
+    /// How many further jobs the rival has begun, and when it began the last one.
+    asks: u32,
+    last_ask: SimTime,
+}
+
+impl Faults {
+    pub fn new(round: &Round, hit: Hit, turn: &Turn<'_>) -> Self {
+        let (rest, zero) = (turn.kind(round).length + EVERYDAY, Duration::ZERO);
+        let first = match round.row.act {
+            _ if round.order == Order::Abreast => (Effect::Abreast, 2 * rest),
+            _ if round.row == SIGTERM => (Effect::Sigterm, GRACE),
+            _ if round.row == NO_ANSWER => (Effect::NoAnswer, zero),
+            _ if round.keeps_server_down() => (Effect::ServerDown, zero),
+            Act::Pause => (Effect::Pause, round.size),
+            Act::LateWrite if round.ends_copy() => (Effect::LateAndCrash, round.size),
+            Act::LateWrite => (Effect::Late, round.size),
+            Act::Cut | Act::CutFromServers => (Effect::Cut, round.size),
+            Act::SlowDisk => (Effect::SlowDisk, round.size),
+            Act::SlowMessage => (
+                Effect::SlowMessages,
+                round.size.saturating_mul(2 * turn.kind(round).steps.len() as u32),
+            ),
+            Act::Reset => (Effect::Reset, zero),
+            Act::Kill => (Effect::Crash, zero),
+            Act::PowerLoss => (Effect::HostLost, zero),
+            act @ (Act::ClockAhead | Act::ClockBehind) => {
+                (Effect::Clock(act, round.row.target), round.size)
+            }
+            _ => (Effect::Rest, zero),
+        };
+        let clock = (Effect::Clock(Act::ClockAhead, Target::AllServers), round.then.clock);
+        let later = [
+            clock,
+            (Effect::Pause, round.then.pause),
+            (Effect::Late, round.then.late),
+            (Effect::Cut, round.then_cut),
+            (Effect::SplitVote, round.split_vote),
+        ];
+        let mut effects = VecDeque::from_iter(
+            [first].into_iter().chain(later.into_iter().filter(|it| !it.1.is_zero())),
+        );
+        effects.retain(|_| !turn.plan.is_control);
+        effects.push_back((Effect::Rest, rest));
+        Self {
+            hit,
+            effects,
+            since: None,
+            current: None,
+            lasting: Vec::new(),
+            asks: 0,
+            last_ask: turn.now,
+        }
+    }
+
+    /// Returns whether the faults are over, and the job has had the time to end.
+    pub fn turn(
+        &mut self,
+        round: &Round,
+        pair: &Pair,
+        played: &mut Played,
+        turn: &mut Turn<'_>,
+    ) -> bool {
+        if round.order == Order::RivalReads {
+            // The rival stays in the middle of its work until the job is done.
+            let middle = &turn.kind(round).middle().id;
+            for next in
+                turn.next.iter().filter(|it| it.unsent.copy != played.copy && it.step == *middle)
+            {
+                turn.hold_copy(next.unsent, turn.plan.longest_stop);
+            }
+        }
+        while let Some(&(effect, length)) = self.effects.front() {
+            if self.since.is_none() {
+                debug!(at = %turn.now, copy = self.hit.copy + 1, ?effect, ?length, "a fault begins");
+                self.begin((effect, length), round, turn);
+            }
+            let since = *self.since.get_or_insert(turn.now);
+            if self.lasts(effect, round, pair, played, turn) && !turn.is_past(since + length) {
+                self.ask_again(since + length, round, pair, played, turn);
+                return false;
+            }
+            if since == played.began && effect != Effect::Rest {
+                played.size = if round.is_delay() || effect == Effect::Cut {
+                    turn.now.saturating_since(since).min(round.size)
+                } else {
+                    round.size
+                };
+            }
+            if effect == Effect::Sigterm {
+                // A new copy takes the place of the old one, however that has ended.
+                self.begin((Effect::Crash, length), round, turn);
+            }
+            self.current.take().into_iter().for_each(|it| turn.commands.end(it));
+            (self.since, _) = (None, self.effects.pop_front());
+            let is_rest = self.effects.front().is_some_and(|it| it.0 == Effect::Rest);
+            if is_rest && turn.waits.requests.remove(&self.hit.unsent.unwrap_or(u64::MAX)) {
+                turn.waits.copies.remove(&self.hit.copy);
+            }
+            played.healed = played.healed.or(is_rest.then_some(turn.now));
+        }
+        played.healed.get_or_insert(turn.now);
+        true
+    }
+
+    fn begin(&mut self, (effect, length): (Effect, Duration), round: &Round, turn: &mut Turn<'_>) {
+        let (settings, Hit { copy, server, unsent, .. }) = (turn.settings, &self.hit);
+        let node = settings.copies[*copy].clone();
+        let servers = [&settings.servers.facts.servers[..], &settings.servers.real].concat();
+        let apart = |other: Vec<String>| Groups { one: vec![node.clone()], other };
+        let mut begin = |length, action| turn.commands.begin(fault(Duration::ZERO, length, action));
+        let late =
+            |message| Action::HoldMessage { from: node.clone(), to: server.clone(), message };
+        // Before a write, the fault spares the server of that write. The job may then write without its lock.
+        let others = Vec::from_iter(servers.iter().filter(|it| *it != server).cloned());
+        let is_before = round.phase == Phase::BeforeSending;
+        let dead =
+            turn.plan.workload.server_to_stop(round.row.target, &settings.servers.facts.servers);
+        match effect {
+            Effect::Pause => self.current = Some(begin(Some(OPEN), Action::Pause { node })),
+            Effect::Late => self.current = Some(begin(Some(OPEN), late(Some(ORDER.to_owned())))),
+            Effect::Cut => {
+                let cut_off = if round.row.act == Act::CutFromServers { others } else { servers };
+                self.current = Some(begin(Some(OPEN), Action::Partition(apart(cut_off))));
+            }
+            Effect::SlowMessages => {
+                self.current = Some(begin(
+                    Some(OPEN),
+                    Action::Delay { groups: apart(servers), by: round.size },
+                ))
+            }
+            Effect::Reset if round.resets_one_connection() => {
+                if let Some(connection) = self.hit.connection {
+                    turn.commands.push(Command::ResetAtAnswer(*copy, connection));
+                }
+            }
+            Effect::Reset => {
+                _ = begin(
+                    None,
+                    Action::DropConnection(apart(if is_before {
+                        others
+                    } else {
+                        vec![server.clone()]
+                    })),
+                )
+            }
+            Effect::Crash => _ = begin(Some(COPY_RESTARTS_AFTER), Action::Crash { node }),
+            Effect::LateAndCrash => {
+                begin(Some(length), late(None));
+                turn.commands.begin(fault(
+                    2 * INSTANT,
+                    Some(COPY_RESTARTS_AFTER),
+                    Action::Crash { node },
+                ));
+            }
+            Effect::HostLost => self.lasting.push(begin(Some(OPEN), Action::PowerLoss { node })),
+            Effect::Clock(act, target) => {
+                let nanos = i64::try_from(length.as_nanos()).unwrap_or(i64::MAX);
+                let by_nanos = if act == Act::ClockAhead { nanos } else { -nanos };
+                let nodes = match target {
+                    Target::Client => vec![node],
+                    Target::Rivals => {
+                        settings.copies.iter().filter(|it| **it != node).cloned().collect()
+                    }
+                    _ => servers,
+                };
+                self.lasting.extend(
+                    nodes
+                        .into_iter()
+                        .map(|node| begin(Some(OPEN), Action::ClockJump { node, by_nanos })),
+                );
+            }
+            Effect::ServerDown => {
+                let death = |node| match round.row.act {
+                    Act::Kill => Action::Crash { node },
+                    _ => Action::PowerLoss { node },
+                };
+                self.lasting.extend(dead.map(|it| begin(Some(OPEN), death(it.clone()))));
+            }
+            Effect::SplitVote => {
+                let mut living = settings.servers.facts.servers.clone();
+                living.retain(|it| Some(it) != dead);
+                self.current = Some(begin(
+                    Some(OPEN),
+                    Action::Partition(apart(living.split_off(living.len() / 2))),
+                ));
+            }
+            Effect::Sigterm => turn.commands.push(Command::Terminate(*copy)),
+            Effect::NoAnswer => {
+                unsent.iter().for_each(|it| turn.commands.push(Command::Silence(*it)))
+            }
+            Effect::SlowDisk => turn.waits.stall = Some((server.clone(), turn.now + length)),
+            Effect::Abreast | Effect::Rest => {}
+        }
+    }
+
+    /// Keeps up an effect for this turn. Returns `false` if it has shown all that it can.
+    fn lasts(
+        &self,
+        effect: Effect,
+        round: &Round,
+        pair: &Pair,
+        played: &Played,
+        turn: &mut Turn<'_>,
+    ) -> bool {
+        let (kind, copy) = (turn.kind(round), self.hit.copy);
+        let worked = turn.jobs().worked.iter().rev().map(|it| &turn.jobs().all[*it]);
+        let mut since_fault = worked.take_while(|it| it.work.is_some_and(|it| it.1 > played.began));
+        // A job that has yet to ask for its lock would be refused before the rival's release.
+        let has_asked = played.job.is_some_and(|it| turn.jobs().all[it].first_take.is_some());
+        let is_in_way = |rival: &Job| {
+            !has_asked && rival.locks > 0 && !rival.is_over && turn.now <= rival.last + kind.length
+        };
+        let has_rival_worked = since_fault.any(|it| {
+            it.copy != copy
+                && !is_in_way(it)
+                && (played.may_be_on_item(it) || round.rival > 0 && it.call.is_some())
+        });
+        let is_rival_in_middle = turn.next.iter().any(|it| {
+            it.unsent.copy != copy
+                && it.step == kind.middle().id
+                && turn.jobs().open_job(it.unsent.copy).is_none_or(|it| played.may_be_on_item(it))
+        });
+        // A write that waits for the job's own transaction gets no further, however long the fault lasts.
+        let is_blocked = |rival: &usize| {
+            let last = turn
+                .jobs()
+                .open_job(*rival)
+                .and_then(|it| it.exchanges.last())
+                .map(|it| &turn.view.traffic.exchanges[*it]);
+            last.is_some_and(|it| {
+                !it.is_answered
+                    && it.request.statement.is_sql()
+                    && !it.request.is_opaque()
+                    && it.sent + EVERYDAY < turn.now
+                    && turn.plan.workload.roles.of(&it.request) == Role::Write
+            })
+        };
+        let awaits_rival = !(has_rival_worked
+            || !round.is_sum() && pair.rivals.iter().any(is_blocked)
+            || round.order == Order::RivalReads && is_rival_in_middle);
+        let runs = turn.view.processes[copy] == Process::Runs;
+        let begins_next = turn.next.iter().any(|it| it.unsent.copy == copy && it.begins_job);
+        let is_at_work =
+            runs && played.job.is_none_or(|it| !turn.jobs().all[it].is_over && !begins_next);
+        match effect {
+            Effect::Pause | Effect::Late => {
+                turn.waits.requests.extend(self.hit.unsent);
+                turn.waits.copies.extend((effect == Effect::Pause).then_some(copy));
+                awaits_rival
+            }
+            Effect::Cut => awaits_rival || round.size <= EVERYDAY,
+            Effect::SlowDisk | Effect::LateAndCrash | Effect::SplitVote => true,
+            Effect::Sigterm => {
+                // A write takes no virtual time, so no handler could run while the job still writes.
+                let is_write = |step| {
+                    kind.place_of(step).is_some_and(|it| {
+                        kind.steps[it].role == Role::Write || kind.steps[it].commits_data
+                    })
+                };
+                let is_early = !turn.is_past(played.began + kind.length + turn.plan.longest_stop);
+                for next in turn.next.iter().filter(|it| {
+                    runs && awaits_rival && is_early && it.unsent.copy == copy && is_write(&it.step)
+                }) {
+                    turn.hold(next.unsent, turn.plan.longest_stop);
+                }
+                runs
+            }
+            Effect::Abreast => {
+                turn.keep_abreast(&[&[copy], &pair.rivals[..]].concat());
+                is_at_work
+            }
+            Effect::SlowMessages | Effect::Rest => {
+                is_at_work && (!round.ends_copy() || turn.plan.is_control)
+            }
+            Effect::Reset
+            | Effect::Crash
+            | Effect::HostLost
+            | Effect::Clock(..)
+            | Effect::NoAnswer
+            | Effect::ServerDown => false,
+        }
+    }
+
+    /// A rival of a service asks again at once, since its refusal may have freed the lock. It then doubles its waits, and
+    /// comes a last time just before `end`. A worker asks again by itself.
+    fn ask_again(
+        &mut self,
+        end: SimTime,
+        round: &Round,
+        pair: &Pair,
+        played: &Played,
+        turn: &mut Turn<'_>,
+    ) {
+        let Some(&rival) =
+            pair.rivals.first().filter(|_| pair.requests.is_some() && !turn.plan.is_control)
+        else {
+            return;
+        };
+        let last_call = SimTime::after(end.elapsed().saturating_sub(LAST_CALL));
+        let wait = self
+            .last_ask
+            .saturating_since(played.began)
+            .max(EVERYDAY)
+            .min(turn.kind(round).length.max(round.size) / 4 + EVERYDAY);
+        let due = if self.asks == 0 { played.began } else { (self.last_ask + wait).min(last_call) };
+        let is_refused = turn
+            .jobs()
+            .latest(rival)
+            .next()
+            .is_some_and(|it| it.0 >= played.first_job && it.1.work.is_none());
+        if !is_refused
+            || self.last_ask >= last_call
+            || !turn.commands.is_empty()
+            || !turn.is_past(due)
+        {
+            return;
+        }
+        match turn.supply(rival, played, false) {
+            Supply::Ready(command) => {
+                (self.asks, self.last_ask) = (self.asks + 1, turn.now);
+                turn.send(command);
+            }
+            Supply::Later(slot) if round.step == turn.kind(round).middle().id => {
+                turn.advance_to(&[slot])
+            }
+            _ => {}
+        }
+    }
+}

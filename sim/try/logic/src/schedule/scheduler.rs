@@ -1,0 +1,311 @@
+//! Makes the attempts of a plan, one at a time.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use fencepost_search::words::millis;
+use fencepost_world::SimTime;
+use fencepost_world::words::count;
+
+use super::active::{Active, Turn};
+use super::at_moments::AtMoments;
+use super::ending::{Ending, Idle, Schedule};
+use super::holds::Holds;
+use super::in_holds::InHolds;
+use super::injected::COPY_RESTARTS_AFTER;
+use super::rounds::{InRounds, Waits};
+use super::view::{Activity, Commands, Transit, View};
+use crate::bounds::Bounds;
+use crate::log::{AttemptRecord, End, RoundsRecord, Span};
+use crate::plan::{Faults, Plan};
+use crate::settings::Settings;
+use crate::time::{Time, seconds};
+
+/// What says when the next attempt begins.
+enum Source<'p> {
+    InHolds(InHolds),
+    AtMoments(AtMoments<'p>),
+    /// The run shows the moments of a later one.
+    None,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LoadPace {
+    Full,
+    /// One fault must not use up the load.
+    Slow,
+    /// The load would use itself up on refusals.
+    Stopped,
+}
+
+pub struct Scheduler<'p> {
+    settings: &'p Settings,
+    plan: &'p Plan,
+    pub bounds: Bounds,
+    source: Source<'p>,
+    /// It takes the place of the source and of the ending.
+    rounds: Option<InRounds<'p>>,
+    active: Option<Active>,
+    made: Vec<AttemptRecord>,
+    /// The number of steps that it has seen.
+    seen: usize,
+    idle: Idle,
+    ending: Ending,
+    /// The number of copies that have started again after a named fault.
+    comebacks: usize,
+    pub commands: Commands,
+}
+
+impl<'p> Scheduler<'p> {
+    pub fn new(settings: &'p Settings, plan: &'p Plan, time: Time) -> Self {
+        let source = match &plan.faults {
+            Faults::AtMoments(series) => Source::AtMoments(AtMoments::new(series)),
+            // No search follows a run in real time.
+            Faults::None | Faults::InRounds(_) if time == Time::Virtual => Source::None,
+            _ => {
+                let holds = Holds::new(plan.seed, settings.has_verify).in_time(time);
+                Source::InHolds(InHolds::new(plan.named(), holds))
+            }
+        };
+        Self {
+            settings,
+            plan,
+            bounds: Bounds::of(settings, plan, time),
+            source,
+            rounds: plan.rounds().map(|it| InRounds::new(settings, it)),
+            active: None,
+            made: Vec::new(),
+            seen: 0,
+            idle: Idle::default(),
+            ending: Ending::new(time),
+            comebacks: 0,
+            commands: Commands::default(),
+        }
+    }
+
+    /// Follows the events, and begins or ends an attempt. Returns whether a fault has begun or ended.
+    pub fn turn(&mut self, activity: &[Activity], transits: &[Transit], view: &View<'_>) -> bool {
+        if let Some(rounds) = &mut self.rounds {
+            rounds.turn(view, &mut self.commands);
+            return !self.commands.is_empty();
+        }
+        // A run that closes begins no more faults, and still ends a named one.
+        if self.ending.is_closing() && self.current().is_none_or(|it| !it.attempt.is_named()) {
+            return false;
+        }
+        self.idle.follow(activity, view);
+        let (first, was_free) =
+            (std::mem::replace(&mut self.seen, view.steps.len()), self.active.is_none());
+        let (settings, copies) = (self.settings, &self.settings.copies[..]);
+        let turn = &mut Turn {
+            view,
+            copies,
+            bounds: &self.bounds,
+            is_first: self.made.is_empty(),
+            commands: &mut self.commands,
+        };
+        let mut has_changed = false;
+        if let Some(active) = &mut self.active {
+            transits.iter().for_each(|it| active.hear(*it, view));
+            has_changed = active.turn(activity, view.steps.len() - first, turn);
+        }
+        let mut next = match &mut self.source {
+            Source::InHolds(it) => it.next(activity, was_free, &settings.servers, view),
+            _ => None,
+        };
+        if let Some(Active { mut made, .. }) = self.active.take_if(|it| it.made.ended.is_some()) {
+            match &mut self.source {
+                Source::InHolds(it) => {
+                    let named = self.plan.named()[made.entry];
+                    it.close(&mut made, named);
+                }
+                Source::AtMoments(it) => it.close(&made, settings, view),
+                Source::None => {}
+            }
+            self.made.push(made);
+            self.idle.start_again(view.now);
+        }
+        if let Some((made, baseline)) = next.take() {
+            self.active = Some(Active::begin(made, Arc::new(baseline), turn));
+            has_changed = true;
+        }
+        if let (Source::AtMoments(source), Some(series)) = (&mut self.source, self.plan.series()) {
+            let mut places = (first..view.steps.len()).filter(|_| self.active.is_none());
+            if let Some(made) = places.find_map(|it| source.next(it, view, turn.commands)) {
+                self.active = Some(Active::begin(made, series.baseline.clone(), turn));
+                has_changed = true;
+            }
+            let (new, is_free) = (&view.steps[first..], self.active.is_none());
+            has_changed |= source.time_rivals(new, is_free, (copies, view), turn.commands);
+        }
+        has_changed
+    }
+
+    /// Returns why the run is over, if it is. The copies have started at `began`.
+    pub fn end(&mut self, began: SimTime, view: &View<'_>) -> Option<End> {
+        if let Some(rounds) = &self.rounds {
+            return rounds.end();
+        }
+        let (has_more, usual_hold) = match &self.source {
+            Source::InHolds(it) => (it.left().next().is_some(), it.holds.usual_length()),
+            Source::AtMoments(it) => (it.has_more(), None),
+            Source::None => (false, None),
+        };
+        let schedule = Schedule {
+            settings: self.settings,
+            plan: self.plan,
+            bounds: &self.bounds,
+            is_of_search: self.is_of_search(),
+            time: self.ending.time,
+            began,
+            active: self.active.as_ref(),
+            made: &self.made,
+            has_more,
+            usual_hold,
+            idle: &self.idle,
+        };
+        self.ending.end(&schedule, view)
+    }
+
+    /// Whether only a step of a copy can begin a fault, so that the runner need not look often.
+    pub const fn is_of_search(&self) -> bool {
+        !matches!(self.source, Source::InHolds(_))
+    }
+
+    /// Returns what has to wait until the next turn. `None` unless the plan has rounds.
+    pub fn waits(&self) -> Option<&Waits> {
+        Some(&self.rounds.as_ref()?.waits)
+    }
+
+    pub fn take_rounds(&mut self, now: SimTime) -> RoundsRecord {
+        self.rounds.take().map(|it| it.finish(now)).unwrap_or_default()
+    }
+
+    /// Returns the attempt that lasts.
+    pub fn current(&self) -> Option<&AttemptRecord> {
+        Some(&self.active.as_ref()?.made)
+    }
+
+    /// Whether a server without power belongs to the case `server-down`. Rounds have no other outage.
+    pub fn keeps_server_down(&self) -> bool {
+        self.waits().is_some()
+            || self.current().or(self.made.last()).is_some_and(|it| it.attempt.keeps_server_down())
+    }
+
+    /// Returns when a fault begins or ends if no event comes before.
+    pub fn next_time(&self) -> Option<SimTime> {
+        if let Some(waits) = self.waits() {
+            return waits.next_turn;
+        }
+        let of_fault = match (&self.active, &self.source) {
+            (Some(active), _) => active.next_time(),
+            (None, Source::InHolds(it)) => it.next_time(),
+            _ => None,
+        };
+        of_fault.into_iter().chain(self.plan.ends_at).min().filter(|_| !self.ending.is_closing())
+    }
+
+    /// Returns the copy whose order the store has to hold back.
+    pub fn late_copy(&self) -> Option<usize> {
+        self.active.as_ref()?.late_copy()
+    }
+
+    /// Returns the real server that has to stall, and until when.
+    pub fn stalled_server(&self) -> Option<(&str, SimTime)> {
+        match self.waits() {
+            Some(waits) => waits.stall.as_ref().map(|it| (&*it.0, it.1)),
+            None => self.active.as_ref()?.stalled_server(),
+        }
+    }
+
+    /// Returns the least time between two answers of the shop.
+    pub fn shop_interval(&self) -> Duration {
+        self.active.as_ref().map(Active::shop_interval).unwrap_or_default()
+    }
+
+    /// Whether the timers of a copy that goes on after a pause fire before its request goes out. Otherwise it races a rival.
+    pub fn lets_timers_fire(&self) -> bool {
+        self.active.as_ref().is_some_and(|it| !it.is_race())
+    }
+
+    /// Whether no other copy may get the lock any more, because the run is about to end.
+    pub fn admits_only_holders(&self) -> bool {
+        self.ending.admits_only_holders()
+    }
+
+    /// `steps` counts those of the run.
+    pub fn load_pace(&self, misses_copy: bool, steps: usize, now: SimTime) -> LoadPace {
+        match (&self.active, &self.source) {
+            _ if self.plan.ends_at.is_some_and(|at| now >= at) => LoadPace::Stopped,
+            (None, Source::AtMoments(it)) if misses_copy && it.has_more() => LoadPace::Stopped,
+
+            (Some(active), _) if active.has_enough_load(steps, now) => LoadPace::Slow,
+            _ => LoadPace::Full,
+        }
+    }
+
+    /// Returns when a copy starts again that has ended because of a fault. Many leaders exit when they lose their role.
+    pub fn restart(&mut self, copy: usize, view: &View<'_>) -> Option<SimTime> {
+        if let Some(rounds) = &mut self.rounds {
+            return rounds.restart(view.now);
+        }
+        if self.is_of_search() {
+            return self.active.as_mut()?.restart(view.processes.len(), view.now);
+        }
+        let all = || self.made.iter().chain(self.current());
+        let is_deposed =
+            all().any(|it| view.steps[it.step].copy == copy && it.handover.granted.is_some());
+        let is_due = is_deposed && self.comebacks < all().count();
+        self.comebacks += usize::from(is_due);
+        is_due.then_some(view.now + COPY_RESTARTS_AFTER)
+    }
+
+    /// Returns what the run waits for.
+    pub fn status(&self, grants: u64, lease: Option<Duration>) -> String {
+        let next = match &self.source {
+            Source::InHolds(it) => it.left().next(),
+            _ => None,
+        };
+        let lease =
+            lease.filter(|it| millis(*it) > 0).map(|it| format!(" (lease {})", seconds(it)));
+        let so_far = if self.plan.reading.infers_jobs {
+            count(grants, "job", "jobs")
+        } else {
+            count(grants, "grant", "grants")
+        };
+        match (self.current(), next) {
+            (None, None)
+                if self.plan.named().is_empty() && (grants > 0 || self.settings.has_verify) =>
+            {
+                "the copies work without faults".to_owned()
+            }
+            _ if grants == 0 => "no grant and no `fencepost: acquired` so far".to_owned(),
+            (Some(made), _) => format!(
+                "{so_far}; {} until another copy has worked{}",
+                fencepost_faults::in_words(made.attempt.row.name),
+                lease.unwrap_or_default()
+            ),
+            (None, Some(next)) => format!(
+                "{so_far}; waiting for the moment of {}",
+                fencepost_faults::in_words(next.1.name())
+            ),
+            (None, None) => format!("{so_far}; no fault is left, and the copies work on"),
+        }
+    }
+
+    /// Returns the attempts that the run has made, the named faults that it has not, and its times.
+    pub fn finish(
+        mut self,
+        began: SimTime,
+        now: SimTime,
+        end: End,
+    ) -> (Vec<AttemptRecord>, Vec<usize>, Span) {
+        self.made.extend(self.active.map(|it| it.break_off(end == End::AllEnded, now)));
+        let unmade = match &self.source {
+            Source::InHolds(it) => it.unmade(),
+            _ => Vec::new(),
+        };
+        let closed = self.ending.closed().unwrap_or(now);
+        (self.made, unmade, Span { time: self.ending.time, began, closed, end })
+    }
+}

@@ -1,0 +1,175 @@
+//! The steps of the copies: each request, each answer, and the two printed lines. A fault can begin at any of them.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use fencepost_product::protocol::RequestForm;
+use fencepost_protocols::{Purpose, Statement};
+use fencepost_search::{Phase, State};
+use fencepost_world::SimTime;
+use serde::{Deserialize, Serialize};
+
+use crate::format;
+
+/// The name of a read of the shop. Its other requests are orders.
+pub const READ: &str = "GET /stock";
+
+/// Steps of one kind differ only in their time and their copy.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Kind {
+    /// `Start` is the line `acquired`, and `Done` the line `released`.
+    #[serde(with = "format::PhaseName")]
+    pub phase: Phase,
+    #[serde(with = "format::StateName")]
+    pub state: State,
+    /// An answer has the request that it follows.
+    pub request: Request,
+    /// Whether the copy waits while another one has the lock, or is about to ask again.
+    pub is_queued: bool,
+    /// Whether a timer lets a holder ask its server.
+    pub is_renewal: bool,
+}
+
+impl Default for Kind {
+    fn default() -> Self {
+        let (phase, state) = (Phase::Start, State::Holding);
+        Self { phase, state, request: Request::default(), is_queued: false, is_renewal: false }
+    }
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Request {
+    /// The name in the program's terms, such as `SET` or `POST /order`.
+    pub name: String,
+    /// It tells the scripts of a library apart.
+    #[serde(with = "format::optional_form")]
+    pub form: Option<RequestForm>,
+    pub is_of_shop: bool,
+    pub is_ping: bool,
+    /// Whether a client only asks how its servers are. That neither renews nor confirms a lock.
+    pub watches_servers: bool,
+    /// The server and the statement, if the server is a real one.
+    pub statement: Option<(String, Statement)>,
+    pub opens_connection: bool,
+    pub loads_script: bool,
+}
+
+impl Request {
+    pub fn purpose(&self) -> Option<Purpose> {
+        Some(self.statement.as_ref()?.1.purpose)
+    }
+
+    pub fn joins_queue(&self) -> bool {
+        self.form == Some(RequestForm::Queue)
+    }
+
+    pub fn is_order(&self) -> bool {
+        self.is_of_shop && self.name != READ
+    }
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct Step {
+    pub copy: usize,
+    pub at: SimTime,
+    pub kind: Kind,
+    /// The server that the copy has last asked.
+    pub server: Option<String>,
+    pub follows_timer: bool,
+    /// Whether this request has freed the lock.
+    pub is_release: bool,
+    /// Whether another copy has had the lock last, and has given it back.
+    pub is_next: bool,
+    /// The number of answers since then that fencepost cannot tell apart.
+    pub unread_answers: usize,
+    /// The number of grants so far: those of the copy, and those of all copies.
+    pub own_grants: u32,
+    pub grants: u32,
+    /// For a holder, the time since its grant and since its last request to a server.
+    pub held_for: Duration,
+    pub silent_for: Duration,
+    /// How many other servers the copy has asked the same, one after the other. Their grants are older.
+    pub servers_before: usize,
+    /// The number of writes to real servers so far.
+    pub writes: u32,
+}
+
+impl Step {
+    /// Whether it is a request to the servers of `--on`.
+    pub fn is_to_simulated(&self) -> bool {
+        self.kind.phase == Phase::Sent
+            && !self.kind.request.is_of_shop
+            && self.kind.request.statement.is_none()
+    }
+
+    pub fn is(&self, phase: Phase, purpose: Purpose) -> bool {
+        self.kind.phase == phase && self.kind.request.purpose() == Some(purpose)
+    }
+}
+
+/// Returns the longest time for which a copy without the lock has sent nothing before its next request.
+pub fn longest_rest(steps: &[Step]) -> Duration {
+    let mut last = BTreeMap::new();
+    let rests = steps.iter().filter(|it| !it.kind.request.is_ping).filter_map(|it| {
+        let before = last.insert(it.copy, it.at).unwrap_or(steps[0].at);
+        (it.kind.state != State::Holding && it.follows_timer)
+            .then(|| it.at.saturating_since(before))
+    });
+    rests.max().unwrap_or_default()
+}
+
+/// Returns the length of most holds that have ended with a release.
+pub fn usual_hold(steps: &[Step]) -> Duration {
+    let (mut open, mut lengths) = (BTreeMap::new(), Vec::new());
+    for step in steps {
+        if step.kind.phase == Phase::Start {
+            open.insert(step.copy, step.at);
+        } else if step.kind.phase == Phase::Done || step.is_release {
+            lengths.extend(open.remove(&step.copy).map(|it| step.at.saturating_since(it)));
+        }
+    }
+    lengths.sort_unstable();
+    lengths.get(lengths.len().saturating_sub(1) / 2).copied().unwrap_or_default()
+}
+
+/// Says where a copy was when a fault began, such as "after its release and before `POST /order`". `place` is the
+/// number of steps until then.
+pub fn whereabouts(steps: &[Step], copy: usize, place: usize) -> String {
+    let (past, future) = steps.split_at(place.min(steps.len()));
+    let words = |step: &Step| match step.kind.phase {
+        _ if step.copy != copy => None,
+        _ if step.kind.request.is_ping && !step.kind.request.watches_servers => None,
+        Phase::Start if step.kind.state != State::Idle => Some("its grant".to_owned()),
+        Phase::Sent if step.is_release => Some("its release".to_owned()),
+        Phase::Sent => Some(format!("`{}`", step.kind.request.name)),
+        _ => None,
+    };
+    let now = past.iter().rfind(|it| it.copy == copy).map(|it| &it.kind);
+    let (last, next) = (past.iter().rev().find_map(words), future.iter().find_map(words));
+    // A copy that is killed sends other requests afterwards.
+    let due = now.filter(|it| it.phase == Phase::BeforeSending).map(|it| &it.request);
+    let sent = future.iter().find(|it| it.copy == copy && it.kind.phase == Phase::Sent);
+    let unsent = due.filter(|due| sent.is_none_or(|it| it.kind.request != **due));
+    let next = unsent.map(|it| format!("`{}`", it.name)).or(next);
+    match (now, last, next) {
+        (Some(Kind { is_queued: true, request, .. }), ..) => {
+            format!("at `{}`, while it waited for the lock", request.name)
+        }
+        (Some(Kind { phase: Phase::Sent, .. }), Some(last), _) => {
+            format!("while {last} was on its way")
+        }
+        (Some(Kind { phase: Phase::Coming, state: State::Waiting, .. }), Some(last), _) => {
+            format!("between {last} and its answer")
+        }
+        (_, Some(last), Some(next)) if last == next => {
+            format!("after {last} and before it sent that again")
+        }
+        (_, Some(last), Some(next)) => format!("after {last} and before {next}"),
+        (_, Some(last), None) => format!("after {last}"),
+        (_, None, next) => {
+            next.map_or_else(|| "at its start".to_owned(), |next| format!("before {next}"))
+        }
+    }
+}

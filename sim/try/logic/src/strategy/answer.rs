@@ -1,0 +1,95 @@
+//! The run that a report shows, with what other runs add to it.
+
+use std::sync::Arc;
+
+use fencepost_search::words::result;
+use fencepost_world::judge::Level;
+
+use super::results::NO_FAULT_NEEDED;
+use super::runner::Judged;
+use super::summary::GroupResult;
+use crate::checkers::{Doubt, Evidence, VERIFY};
+use crate::settings::Settings;
+
+/// A sentence names the waits of so many copies.
+const MOST_WAITS: usize = 3;
+
+#[derive(Clone, Debug)]
+pub struct Answer {
+    pub run: Arc<Judged>,
+    /// The least fault that breaks the program, and the fault of this run if that is worse. Each has its moment.
+    pub causes: Vec<String>,
+    /// Why no run could have shown every failure.
+    pub doubts: Vec<Doubt>,
+    pub warnings: Vec<String>,
+    pub evidence: Evidence,
+    /// The results of the search that this run stands for, and how much that search has tried.
+    pub groups: Vec<GroupResult>,
+    pub extent: Option<String>,
+}
+
+impl Answer {
+    /// Returns the answer that one run gives by itself.
+    pub fn of(run: Arc<Judged>, settings: &Settings) -> Self {
+        Self {
+            causes: cause(&run, settings).into_iter().chain(waits(&run)).collect(),
+            doubts: run.findings.doubts.clone(),
+            warnings: run.findings.warnings.clone(),
+            evidence: run.findings.evidence.clone(),
+            groups: Vec::new(),
+            extent: None,
+            run,
+        }
+    }
+}
+
+/// Names the last fault before the first of the worst violations.
+fn cause(Judged { log, findings }: &Judged, settings: &Settings) -> Option<String> {
+    let (violations, is_series) =
+        (&findings.verdict.violations, log.plan.series().is_some() || log.plan.rounds().is_some());
+    // A search shows a run with accepted violations only because of them.
+    let counts = |kind| !settings.accepts(kind) || is_series && !findings.has_failed;
+    let failures = violations.iter().filter(|it| counts(it.kind));
+    let worst = failures.clone().rev().max_by_key(|it| Level::of([it.kind]))?;
+    if let Some(played) = log.rounds.played.iter().rfind(|it| it.began <= worst.at) {
+        let result = result(&Vec::from_iter(failures.map(|it| it.kind)));
+        let others = Some(log.rounds.played.len())
+            .filter(|it| *it > 1)
+            .map(|it| format!(", in a run with {it} faults"));
+        return Some(format!(
+            "{} That {result}{}.",
+            log.sentence_of_round(played)?,
+            others.unwrap_or_default()
+        ));
+    }
+    let before = &log.made[..log.made.partition_point(|it| it.began <= worst.at)];
+    let Some(last) = before.last() else { return Some(NO_FAULT_NEEDED.to_owned()) };
+    let since = failures.filter(|it| it.at >= last.began).map(|it| it.kind);
+    let result = result(&Vec::from_iter(since));
+    Some(match before {
+        [_, _, ..] if is_series => {
+            format!("{} That {result}, in a run with {} faults.", log.sentence(last), before.len())
+        }
+        // The user's check comes after all faults.
+        [first, later @ ..] if worst.kind == VERIFY && !later.is_empty() => {
+            format!("{} That or one of {} later faults {result}.", log.sentence(first), later.len())
+        }
+        _ => format!("{} That {result}.", log.sentence(last)),
+    })
+}
+
+/// Says who waits for whom at the end of a run that is stuck.
+fn waits(Judged { log, findings }: &Judged) -> Option<String> {
+    let clause = |(copy, other): &(usize, Option<usize>)| match other {
+        Some(other) if other == copy => {
+            format!("copy {} waits for a lock that it has left behind itself", copy + 1)
+        }
+        Some(other) => format!("copy {} waits for copy {}", copy + 1, other + 1),
+        None => format!("copy {} waits for the lock", copy + 1),
+    };
+    let clauses = Vec::from_iter(log.lock.waits.iter().take(MOST_WAITS).map(clause));
+    (findings.rank() == (true, Level::GetsStuck)
+        && !clauses.is_empty()
+        && log.plan.rounds().is_none())
+    .then(|| format!("At the end, {}.", clauses.join(", and ")))
+}

@@ -1,0 +1,162 @@
+//! Lists the attempts of a case, and those of the sum of the user's limits.
+
+use std::time::Duration;
+
+use fencepost_product::{Act, Need, Row, Sizes, Target, Then};
+use fencepost_protocols::Purpose;
+use fencepost_search::table::{
+    CUT, EVERYDAY, HOLDER_KILLED, KILLED_LATE_WRITE, PAUSE, SERVER_DOWN,
+};
+use fencepost_search::{Limits, Phase, Sum};
+
+use super::relevance::moments_of;
+use super::sizes::everywhere;
+use crate::plan::{Arrival, Attempt, Baseline, SLOWER_WAY};
+
+/// A fault of a copy meets every moment. An outage takes long and has many rows and sizes. Each of them meets the central
+/// moments, and they take turns at the others.
+pub fn attempts(rows: &[Row], limits: &Limits, baseline: &Baseline) -> Vec<Attempt> {
+    if rows.iter().any(|it| it.name == SERVER_DOWN.name) {
+        return with_server_down(rows, limits, baseline);
+    }
+    let variants: Vec<_> = rows
+        .iter()
+        .flat_map(|row| sizes(row, limits, baseline).into_iter().map(move |size| (row, size)))
+        .collect();
+    let mut all = Vec::new();
+    for (turn, (row, size)) in variants.iter().enumerate() {
+        for (place, moment) in moments_of(baseline, row).enumerate() {
+            let mut attempt = Attempt::new(row, *size, moment);
+            if row.then.contains(&Then::ClientPauses) {
+                attempt.slow.pause =
+                    size.unwrap_or_default().min(limits.sizes.pause.unwrap_or(Duration::MAX));
+            }
+            // The session of a killed rival would keep the lock from the new one.
+            if moment.is_central() && attempt.hits_servers() && !baseline.facts.has_sessions {
+                let later = row.needs.contains(&Need::Successor).then_some(Arrival::Halfway);
+                let arrivals = [Arrival::WhenBack].into_iter().chain(later);
+                all.extend(arrivals.map(|it| Attempt { new_rival: Some(it), ..attempt.clone() }));
+            }
+            if moment.is_central()
+                && (row.act, row.target) == (Act::PowerLoss, Target::Quorum)
+                && baseline.facts.has_sessions
+                && baseline.facts.has(Need::Successor)
+            {
+                // The request of a rival would show that follower that its leader is gone.
+                let new_rival = (moment.kind.phase == Phase::Start).then_some(Arrival::AtRisk);
+                all.push(Attempt { spares_own_server: true, new_rival, ..attempt.clone() });
+            }
+            if moment.is_central() || place % variants.len() == turn {
+                all.push(attempt);
+            }
+        }
+    }
+    // A master that is back in time stays, and gets the requests that its cut has delayed.
+    if let Some(race) = baseline.facts.failover_race() {
+        for row in rows.iter().filter(|it| (it.act, it.target) == (Act::Cut, Target::Master)) {
+            let moments = moments_of(baseline, row).filter(|it| it.is_central() || it.is_release);
+            all.extend(moments.map(|it| Attempt::new(row, Some(race.start), it)));
+        }
+    }
+    // A database frees a lock as soon as its connection ends. That end can overtake a write to another server.
+    if rows.contains(&HOLDER_KILLED) && baseline.locks_on_real_server() {
+        let row =
+            Row { name: HOLDER_KILLED.name, in_words: HOLDER_KILLED.in_words, ..KILLED_LATE_WRITE };
+        all.extend(moments_of(baseline, &row).map(|it| Attempt::new(&row, Some(SLOWER_WAY), it)));
+    }
+    all
+}
+
+/// Each of these attempts takes a run, and all later requests meet its dead server. So the rows share only the grant, and
+/// take turns at the other moments. A rival that starts anew stands for the requests that open a connection.
+fn with_server_down(rows: &[Row], limits: &Limits, baseline: &Baseline) -> Vec<Attempt> {
+    let mut all = Vec::new();
+    for (turn, row) in rows.iter().enumerate() {
+        let (grants, others): (Vec<_>, Vec<_>) = moments_of(baseline, row)
+            .filter(|it| !it.kind.request.opens_connection && !it.kind.request.loads_script)
+            .partition(|it| it.kind.phase == Phase::Start);
+        let attempt = |moment| Attempt::new(row, None, moment);
+        if let Some(grant) = grants.first().or(others.first()).copied().map(attempt) {
+            all.extend([grant.clone(), Attempt { new_rival: Some(Arrival::WhenBack), ..grant }]);
+        }
+        // An even number of servers can end in a tie, and a client may then wait for the dead one.
+        let cut = limits.of(CUT.name).map_or(EVERYDAY, |it| it.min(EVERYDAY));
+        let release = others.iter().find(|it| it.is_release && !cut.is_zero());
+        all.extend(release.map(|it| Attempt { split_vote: cut, ..attempt(it) }));
+        all.extend(others.into_iter().skip(turn).step_by(rows.len()).map(attempt));
+    }
+    all
+}
+
+/// Returns each size of a case at the answer that names a copy's node on ZooKeeper. A copy that misses it can leave that
+/// node behind, but only some outages leave it its session.
+pub fn at_new_node(rows: &[Row], limits: &Limits, baseline: &Baseline) -> Vec<Attempt> {
+    let mut all = Vec::new();
+    for row in rows.iter().filter(|_| baseline.facts.leader_event.is_some()) {
+        let answers = moments_of(baseline, row)
+            .filter(|it| it.kind.request.joins_queue() && it.kind.phase == Phase::Coming);
+        for moment in answers {
+            all.extend(
+                sizes(row, limits, baseline).into_iter().map(|it| Attempt::new(row, it, moment)),
+            );
+        }
+    }
+    all
+}
+
+fn sizes(row: &Row, limits: &Limits, baseline: &Baseline) -> Vec<Option<Duration>> {
+    let lengths = match row.sizes {
+        Sizes::None | Sizes::Margin(_) => return vec![None],
+        Sizes::Each(all) => all.to_vec(),
+        Sizes::Between(least, most) => vec![most, least],
+    };
+    let limit =
+        limits.sizes.late_write.filter(|_| row.act == Act::LateWrite).unwrap_or(Duration::MAX);
+    let work = if baseline.facts.is_role { Duration::ZERO } else { baseline.hold };
+    let sizes = lengths.into_iter().map(|it| baseline.facts.length(it, work).min(limit));
+    sizes.filter(|size| !size.is_zero()).map(Some).collect()
+}
+
+/// Returns the attempts in which the faults with a limit come together: a pause or a cut first, and the others at the write.
+/// None is larger than `most`.
+pub fn sums(limits: &Limits, most: Duration, baseline: &Baseline) -> Vec<Attempt> {
+    let sizes = limits.sizes;
+    let all = [sizes.pause, sizes.cut, sizes.clock, sizes.late_write]
+        .map(|it| it.unwrap_or_default().min(most));
+    let [pause, cut, clock, late] = all;
+    if all.iter().filter(|size| !size.is_zero()).count() < 2 {
+        return Vec::new();
+    }
+    let slow = Sum { clock, pause, late, ..Sum::default() };
+    let paused = everywhere(&[PAUSE], pause, baseline).into_iter();
+    let paused =
+        paused.map(|it| Attempt { cut, slow: Sum { pause: Duration::ZERO, ..slow }, ..it });
+    let cut_off = everywhere(&[CUT], cut, baseline).into_iter().filter(|_| !cut.is_zero());
+    // Delays add up to the same at any statement.
+    let is_new = |it: &Attempt| {
+        it.moment
+            .kind
+            .request
+            .purpose()
+            .is_none_or(|it| matches!(it, Purpose::Lock | Purpose::Renewal | Purpose::Unknown))
+            || it.moment.is_before_write()
+    };
+    paused.chain(cut_off.map(|it| Attempt { slow, ..it })).filter(is_new).collect()
+}
+
+/// Returns the attempts of a case again, with a holder that is as slow as the limits allow. A lock that is lost does harm
+/// only if the holder has not finished by then.
+pub fn with_slow_holder(rows: &[Row], limits: &Limits, baseline: &Baseline) -> Vec<Attempt> {
+    let [pause, late] =
+        [limits.sizes.pause, limits.sizes.late_write].map(Option::unwrap_or_default);
+    let slow = Sum { pause, late, ..Sum::default() };
+    let is_worth = |it: &Attempt| match it.row.act {
+        Act::Reset => true,
+        Act::LateWrite => false,
+        _ => it.moment.is_central() || it.kills_copy() && it.moment.kind.request.is_order(),
+    };
+    let all = attempts(rows, limits, baseline)
+        .into_iter()
+        .filter(|it| is_worth(it) && slow != Sum::default());
+    all.map(|it| Attempt { slow, ..it }).collect()
+}

@@ -1,0 +1,147 @@
+//! Finds the requests that have lost data. The data has to be right before them, and wrong after them.
+
+use fencepost_world::SimTime;
+use fencepost_world::judge::ViolationKind::{LongWait, Oversell, StuckLock};
+
+use super::runner::{Judged, Runner, run_unless_stopped};
+use crate::checkers::VERIFY;
+use crate::checkers::collision::{Collision, Mistake, Pair, commits, pairs};
+use crate::log::Log;
+use crate::plan::Plan;
+use crate::settings::Settings;
+use crate::time::{TICK, Time};
+
+/// Without `may_replay`, it takes the likeliest suspect.
+pub fn collision(
+    runner: &dyn Runner,
+    Judged { log, findings }: &Judged,
+    may_replay: bool,
+) -> Option<Collision> {
+    let (settings, mut suspects) = (runner.settings(), pairs(log));
+    // The shop has judged each order already.
+    if let Some(oversell) = findings.verdict.first(Oversell) {
+        let pair =
+            suspects.into_iter().find(|it| it.second.write.is_of_shop && it.ends() == oversell.at);
+        return pair
+            .map(|it| Collision::of_pair(it, settings, log))
+            .or_else(|| Collision::of_repeated_write(settings, log));
+    }
+    if findings.verdict.first(VERIFY).is_none() {
+        let stuck = findings
+            .verdict
+            .first(StuckLock)
+            .or(findings.verdict.first(LongWait).filter(|_| log.lock.last.is_held()))?;
+        // In an outage, no job has left the lock.
+        let is_of_servers = log.made.iter().any(|it| it.attempt.hits_servers());
+        let until = if stuck.kind == StuckLock { stuck.at } else { log.span.closed };
+        return Collision::of_stuck_lock(until, settings, log).filter(|it| {
+            !is_of_servers && (stuck.kind == StuckLock || it.mistake == Some(Mistake::NoTimeout))
+        });
+    }
+    suspects.retain(|it| !it.second.write.is_of_shop);
+    if !log.rounds.played.is_empty() || !may_replay {
+        return without_replay(&suspects, settings, log);
+    }
+    if let Some(pair) = only_suspect(&suspects, log) {
+        return Some(Collision::of_pair(pair, settings, log));
+    }
+    // Only virtual time repeats a run, and only if it begins with the same data.
+    let repeats = log.span.time == Time::Virtual && (settings.has_setup || !log.host.leaves_data());
+    if !repeats {
+        return None;
+    }
+    runner.announce("`--verify` has failed; looking for the two jobs");
+    let (replays, mut all) = (Replays { runner, log }, commits(log));
+    all.dedup_by_key(|it| it.1.done);
+    let times = Vec::from_iter(all.iter().filter_map(|it| it.1.done));
+    if let Some((place, _)) = replays.first_wrong(&Vec::from_iter(suspects.iter().map(Pair::ends)))
+    {
+        let first = suspects[place];
+        let same = suspects[place..].iter().take_while(|it| it.ends() == first.ends());
+        let pair = *same.min_by_key(|it| it.rank()).unwrap_or(&first);
+        // A later end would let a copy begin the pair, if its last write has made it seem at work.
+        let last = times.iter().rfind(|it| **it < pair.begins()).map(|it| *it + 2 * TICK);
+        if replays.is_right_before(last.unwrap_or(pair.begins()).min(pair.begins())) {
+            return Some(Collision::of_pair(pair, settings, log));
+        }
+    }
+    if let Some(uneven) = without_replay(&[], settings, log) {
+        return Some(uneven);
+    }
+    if log.plan.rounds().is_some() {
+        return None;
+    }
+    // A command that asks for all orders fails on each beginning of the run.
+    if all.is_empty() || !replays.is_right_before(all[0].0.sent) {
+        return None;
+    }
+    replays.first_wrong(&times).and_then(|(place, log)| Collision::of_commits(times[place], &log))
+}
+
+/// Returns the first pair that has overwritten or doubled what `--verify` reads, if all such pairs have the same write.
+fn only_suspect<'l>(suspects: &[Pair<'l>], log: &Log) -> Option<Pair<'l>> {
+    let is_read = |column: &(String, _)| log.host.verify_words.contains(&column.0.to_lowercase());
+    let is_verified = |Pair { second, .. }: &&Pair<'_>| {
+        let is_whole = second.access.is_insert || !second.write.request.statement.is_sql();
+        log.is_verified(second.write) && (is_whole || second.access.columns.iter().any(is_read))
+    };
+    let mut all = suspects.iter().filter(is_verified).filter(|it| it.is_decided_by_client());
+    let first = all.next().filter(|_| log.host.untouched.as_ref().is_none_or(|it| it.passed))?;
+    all.all(|it| it.second.write.request.statement == first.second.write.request.statement)
+        .then_some(*first)
+}
+
+/// The run without its last round has passed, so the cause lies in that round.
+fn without_replay(suspects: &[Pair<'_>], settings: &Settings, log: &Log) -> Option<Collision> {
+    let played = log.rounds.played.last();
+    let (from, until) = played.map_or((SimTime::ZERO, log.span.closed), |it| (it.began, it.ended));
+    let best = |all: &mut dyn Iterator<Item = &Pair<'_>>| {
+        all.min_by_key(|it| it.rank()).map(|it| Collision::of_pair(*it, settings, log))
+    };
+    best(&mut suspects.iter().filter(|it| from <= it.ends() && it.begins() <= until))
+.or_else(|| Collision::of_repeated_write(settings, log))
+.or_else(|| Collision::of_unchecked_write(from, log))
+.or_else(|| Collision::of_half_job(played?, settings, log))
+.or_else(|| Collision::of_half_order(settings, log))
+// A round can also bring two workers into step, so that they race later.
+.or_else(|| best(&mut suspects.iter()))
+.or_else(|| Collision::of_round(played?, settings, log))
+}
+
+/// Repeats the beginning of a run.
+struct Replays<'r> {
+    runner: &'r dyn Runner,
+    log: &'r Log,
+}
+
+impl Replays<'_> {
+    /// Returns a run in which no further work begins after this time, and whether `--verify` passes it.
+    /// An error only leaves the failure without its requests.
+    fn passes(&self, at: SimTime) -> Option<(bool, Log)> {
+        let plan = Plan { ends_at: Some(at), ..self.log.plan.clone() };
+        let log = run_unless_stopped(self.runner, &plan).ok()??.log;
+        Some((log.verification.as_ref()?.passed, log))
+    }
+
+    fn is_right_before(&self, at: SimTime) -> bool {
+        self.passes(SimTime::after(at.elapsed().saturating_sub(2 * TICK))).is_some_and(|it| it.0)
+    }
+
+    /// Returns the place of the first of these times after which the data is wrong, with its run. Mostly it is the first or the last.
+    fn first_wrong(&self, times: &[SimTime]) -> Option<(usize, Log)> {
+        let (mut low, mut high, mut found) = (0, times.len(), None);
+        let mut ends = [0, times.len().saturating_sub(1)].into_iter();
+        while low < high {
+            let middle = ends.next().unwrap_or(usize::midpoint(low, high)).clamp(low, high - 1);
+            let (first, after) = (
+                times.partition_point(|it| *it < times[middle]),
+                times.partition_point(|it| *it <= times[middle]),
+            );
+            match self.passes(times[middle])? {
+                (true, _) => low = after,
+                (false, log) => (high, found) = (first, Some((first, log))),
+            }
+        }
+        found
+    }
+}

@@ -1,0 +1,160 @@
+//! Tries the sizes of a fault that has a margin.
+
+use std::time::Duration;
+
+use fencepost_product::Row;
+use fencepost_search::table::EVERYDAY;
+use fencepost_search::words::millis;
+use fencepost_search::{Goal, ladder, narrow, tolerance};
+use fencepost_world::judge::Level;
+
+use super::results::FaultResult;
+use super::runner::RunError;
+use super::runs::Runs;
+use super::sizes::{at_other_renewals, everywhere, reach, sized, until_rival};
+use super::{near_misses, timers};
+use crate::lease::{Expiry, LONGEST_LEASE};
+use crate::plan::{Attempt, Baseline, Until};
+
+/// The search goes below a margin at so many moments, one after the other.
+const MOST_DESCENTS: usize = 3;
+
+/// Returns the largest size, and all sizes from the smallest on.
+fn sizes(
+    rows: &[Row],
+    limit: Option<Duration>,
+    is_whole: bool,
+    baseline: &Baseline,
+) -> (Duration, Vec<Duration>) {
+    let most = match limit {
+        Some(limit) if !is_whole => limit,
+        _ => reach(&rows[0], baseline).max(limit.unwrap_or_default()),
+    };
+    let mut sizes = ladder(rows, most);
+    sizes.extend(limit.into_iter().chain([EVERYDAY.min(most)]));
+    sizes.retain(|size| !size.is_zero());
+    sizes.sort();
+    sizes.dedup();
+    (most, sizes)
+}
+
+/// Returns each size at all moments.
+pub fn planned(
+    rows: &[Row],
+    limit: Option<Duration>,
+    is_whole: bool,
+    baseline: &Baseline,
+) -> Vec<Attempt> {
+    let sizes = sizes(rows, limit, is_whole, baseline).1.into_iter();
+    sizes.flat_map(|size| everywhere(rows, size, baseline)).collect()
+}
+
+/// Goes up through the sizes, each at all moments. For a whole answer, it then finds the margins.
+pub fn search(runs: &mut Runs<'_>, rows: &[Row], limit: Option<Duration>) -> Result<(), RunError> {
+    let baseline = &**runs.baseline;
+    let (most, sizes) = sizes(rows, limit, runs.is_whole, baseline);
+    for &size in &sizes {
+        let lost = runs.part.least(Goal::LostData).map(|it| it.size);
+        let has_failed = !runs.is_whole
+            && runs.part.tried.iter().any(|it| it.level() >= Level::GetsStuck && it.has_failed);
+        if has_failed || lost.is_some_and(|it| it <= size) {
+            break;
+        }
+        runs.make(everywhere(rows, size, baseline))?;
+        let has_only_overlaps =
+            runs.part.tried.iter().map(FaultResult::level).max() == Some(Level::Overlaps);
+        if has_only_overlaps && baseline.has_unfenced_order {
+            runs.make(at_other_renewals(rows, size, baseline))?;
+        }
+        if size == EVERYDAY.min(most)
+            && (most > EVERYDAY || runs.part.least(Goal::TwoHolders).is_some())
+        {
+            let unseen =
+                (limit.is_none() && baseline.expiry == Expiry::Unknown).then_some(LONGEST_LEASE);
+            runs.make(until_rival(&rows[0], unseen.unwrap_or(most), baseline))?;
+        }
+    }
+    runs.progress.finish_part(runs.part.name);
+    runs.part.reach = most;
+    timers::doubt_beyond_real_timeout(runs, rows, &sizes)?;
+    if runs.is_whole {
+        // A smaller size keeps the stop of the attempt that has failed.
+        runs.may_stall = false;
+        descend(runs, rows, Goal::TwoHolders)?;
+        runs.make(near_misses::in_hold_of_overlap(&runs.part, baseline).unwrap_or_default())?;
+        descend(runs, rows, Goal::LostData)?;
+    }
+    Ok(())
+}
+
+/// Bisects at the moment with the smallest fault, and then tries a smaller size at all moments.
+fn descend(runs: &mut Runs<'_>, rows: &[Row], goal: Goal) -> Result<(), RunError> {
+    let baseline = &**runs.baseline;
+    let at_all_moments = |size| {
+        let mut all = everywhere(rows, size, baseline);
+        if goal == Goal::LostData {
+            all.extend(at_other_renewals(rows, size, baseline));
+        }
+        all
+    };
+    let mut bisected = Vec::new();
+    loop {
+        // A moment that fails only in some holds can pass in a run of its own. Another one then has its turn.
+        let failed = runs.part.tried.iter().filter(|it| it.shows(goal));
+        let least = failed.min_by_key(|it| (it.size, bisected.contains(&it.attempt.moment)));
+        let Some(FaultResult { attempt, size, .. }) = least.cloned() else { return Ok(()) };
+        let two = runs.part.least(Goal::TwoHolders).map(|it| it.size);
+        if goal == Goal::LostData
+            && two.is_some_and(|two| two.abs_diff(size) <= 2 * tolerance(size))
+        {
+            return Ok(());
+        }
+        // The margin still falls, so the failure needs the attempts before it.
+        if bisected.len() == MOST_DESCENTS {
+            return bisect(runs, goal, None, size, at_all_moments);
+        }
+        bisected.push(attempt.moment.clone());
+        let survived = runs.part.tried.iter().filter(|it| {
+            it.size < size && it.attempt.moment == attempt.moment && it.attempt.row == attempt.row
+        });
+        let survived = survived.map(|it| it.size).max().filter(|_| attempt.until == Until::Size);
+        bisect(runs, goal, survived, size, |size| {
+            let smaller = sized(&attempt.row, size, &attempt.moment, baseline);
+            vec![Attempt { new_rival: attempt.new_rival, stall: attempt.stall, ..smaller }]
+        })?;
+        let least = runs.part.least(goal).map_or(size, |it| it.size);
+        let below = Duration::from_millis(millis(least - least / 20));
+        if below > tolerance(below) {
+            runs.make(at_all_moments(below))?;
+        }
+        if runs.part.least(goal).is_none_or(|it| it.size == least) {
+            // A failure that does not come alone has not been bisected yet.
+            let is_rough = least == size
+                && attempt.until == Until::Size
+                && !runs.alone(attempt)?.is_some_and(|it| it.shows(goal));
+            return if is_rough {
+                bisect(runs, goal, Some(below), size, at_all_moments)
+            } else {
+                Ok(())
+            };
+        }
+    }
+}
+
+fn bisect(
+    runs: &mut Runs<'_>,
+    goal: Goal,
+    survived: Option<Duration>,
+    broke: Duration,
+    attempts: impl Fn(Duration) -> Vec<Attempt>,
+) -> Result<(), RunError> {
+    let mut failure = Ok(());
+    narrow(survived, broke, |size| {
+        let (size, before) = (Duration::from_millis(millis(size)), runs.part.tried.len());
+        if failure.is_ok() && !size.is_zero() {
+            failure = runs.make(attempts(size));
+        }
+        runs.part.tried[before..].iter().any(|it| it.shows(goal))
+    });
+    failure
+}

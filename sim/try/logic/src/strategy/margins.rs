@@ -1,0 +1,171 @@
+//! Answers for a real program as `check` does for a library: the smallest faults that break it, and the cases.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use fencepost_product::Row;
+use fencepost_search::table::{self, ALL_LIMITS, CUT, LATE_WRITE, NO_FAULT, PAUSE, SERVER_AHEAD};
+use fencepost_search::{Goal, Limits};
+use fencepost_world::judge::{Level, ViolationKind};
+
+use super::gate::probe_cases;
+use super::results::{CaseResults, FaultResult, worst};
+use super::rounds::{Player, Survey};
+use super::runner::{Judged, RunError, Runner};
+use super::search::Search;
+use super::summary::{self, GroupResult, NOTICED};
+use crate::checkers::Doubt;
+use crate::plan::Plan;
+use crate::time::seconds;
+
+/// A real job mostly takes longer than this. Several cases do harm only to a hold that outlasts them.
+const SHORT_HOLD: Duration = Duration::from_millis(100);
+
+pub struct Margins {
+    /// The longest hold without faults.
+    pub hold: Duration,
+    pub groups: Vec<GroupResult>,
+    pub margins: Vec<MarginResult>,
+    pub cases: Vec<CaseResult>,
+    /// The violations within the user's limits.
+    pub kinds: BTreeSet<ViolationKind>,
+    /// The worst fault within the limits and its moment, and the plan that repeats the worst failure.
+    pub sentence: Option<String>,
+    pub plan: Option<Arc<Plan>>,
+    pub doubts: Vec<Doubt>,
+    pub warnings: Vec<String>,
+    pub extent: String,
+}
+
+#[derive(Debug, PartialEq, Eq)]
+pub struct MarginResult {
+    pub name: &'static str,
+    pub level: Level,
+    pub two_holders: Option<Duration>,
+    pub lost_data: Option<Duration>,
+    /// The results that are `None` hold up to this size.
+    pub judged_up_to: Duration,
+}
+
+pub struct CaseResult {
+    pub row: Row,
+    pub level: Level,
+    pub kinds: BTreeSet<ViolationKind>,
+    pub cause: Option<String>,
+    /// How long the other copies were blocked, and whether they stayed so.
+    pub blocked: (Duration, bool),
+}
+
+/// `first` is a run without faults, in virtual time. If `only` has names, the other margins and cases are not tried.
+pub fn margins(
+    runner: &dyn Runner,
+    first: &Judged,
+    limits: Limits,
+    only: &[String],
+) -> Result<Margins, RunError> {
+    let mut search = Search::new(runner, first, limits, true);
+    search.run(only)?;
+    if first.log.plan.reading.infers_jobs
+        && !search.parts.is_empty()
+        && let Survey::Ready(mut player) =
+            Player::survey(runner, &first.log.plan, Some(&first.log), table::EVERYDAY)?
+    {
+        let mut rows = search.limits.rows(&search.baseline.facts);
+        rows.retain(|row| search.parts.iter().any(|it| it.name == row.name));
+        probe_cases(&mut player, &rows, &search.limits)?;
+        search.add_rounds(player.parts, player.runs);
+    }
+    let mut kinds = first.findings.verdict.kinds();
+    kinds.extend(search.within().flat_map(|it| &it.kinds));
+    let mut of_parts = search.parts.iter().filter_map(|part| worst(search.within_of(part)));
+    let first_worst =
+        of_parts.find(|it| !it.kinds.is_empty() && it.level() == Level::of(kinds.iter().copied()));
+    let without_fault = first.findings.has_failed.then(|| Arc::new(first.log.saved_plan()));
+    Ok(Margins {
+        hold: search.baseline.hold,
+        groups: summary::groups(&search),
+        margins: [PAUSE, CUT, SERVER_AHEAD, LATE_WRITE].map(|it| margin(&search, it.name)).into(),
+        cases: [no_fault(&search)]
+            .into_iter()
+            .chain(search.parts.iter().filter_map(case))
+            .collect(),
+        sentence: first_worst.map(|it| it.sentence.clone()),
+        plan: without_fault.or_else(|| worst(search.within())?.plan.clone()),
+        kinds,
+        doubts: summary::doubts(&search),
+        warnings: summary::warnings(&search).into_iter().chain(length_of_work(&search)).collect(),
+        extent: summary::extent(&search),
+    })
+}
+
+fn no_fault(search: &Search<'_>) -> CaseResult {
+    let (verdict, obstacle) = (&search.first.findings.verdict, search.obstacle.as_ref());
+    let level = Level::of(verdict.kinds());
+    let (level, cause) = match verdict.violations.iter().find(|it| Level::of([it.kind]) == level) {
+        Some(violation) => (level, Some(violation.detail.clone())),
+        None => obstacle.map_or((level, None), |it| (Level::NotJudged, Some(it.cause.clone()))),
+    };
+    CaseResult {
+        row: NO_FAULT,
+        level,
+        kinds: verdict.kinds(),
+        cause,
+        blocked: (Duration::ZERO, false),
+    }
+}
+
+fn margin(search: &Search<'_>, name: &'static str) -> MarginResult {
+    let Some(part) = search.parts.iter().find(|it| it.name == name && !it.tried.is_empty()) else {
+        let kinds = search.first.findings.verdict.kinds();
+        let at_once =
+            |goal: Goal| kinds.iter().any(|it| goal.is_shown_by(*it)).then_some(Duration::ZERO);
+        let (two_holders, lost_data) = (at_once(Goal::TwoHolders), at_once(Goal::LostData));
+        let level = if lost_data.is_some() { Level::LosesData } else { Level::NotJudged };
+        return MarginResult { name, level, two_holders, lost_data, judged_up_to: Duration::ZERO };
+    };
+    let [two_holders, lost_data] =
+        [Goal::TwoHolders, Goal::LostData].map(|goal| part.least(goal).map(|it| it.size));
+    // "None up to" ends below the first size that may have passed by chance.
+    let doubted = part.tried.iter().filter(|it| it.doubt.is_some() && two_holders.is_none());
+    let below = |doubted| part.tried.iter().map(|it| it.size).filter(|it| *it < doubted).max();
+    let reach = doubted.map(|it| it.size).min().map_or(Some(part.reach), below);
+    let has_loss =
+        search.parts.iter().any(|it| !it.reach.is_zero() && it.least(Goal::LostData).is_some());
+    let is_open = two_holders.is_some() && lost_data.is_none() && has_loss
+        || search.first.log.plan.reading.infers_holds && lost_data.is_some();
+    MarginResult {
+        name,
+        level: search.within_of(part).map(FaultResult::level).max().unwrap_or(Level::Holds),
+        two_holders,
+        lost_data,
+        judged_up_to: reach.filter(|_| !is_open).unwrap_or_default(),
+    }
+}
+
+/// `None` for a margin, and for a case that has no target.
+fn case(part: &CaseResults) -> Option<CaseResult> {
+    let worst = worst(part.tried.iter())?;
+    let row = if part.name == ALL_LIMITS.name { ALL_LIMITS } else { worst.attempt.row };
+    let cause = match (&worst.detail, &worst.doubt) {
+        (Some(detail), _) => Some(format!("{}: {detail}", worst.sentence.trim_end_matches('.'))),
+        (_, doubt) => doubt.as_ref().map(|it| it.cause.clone()),
+    };
+    let blocked = part.tried.iter().map(|it| it.blocked).max()?;
+    let case = CaseResult { row, level: worst.level(), kinds: worst.kinds.clone(), cause, blocked };
+    (!table::has_margin(&row)).then_some(case)
+}
+
+fn length_of_work(search: &Search<'_>) -> Option<String> {
+    let (hold, computed) = (search.baseline.hold, search.first.log.observations.computed);
+    if search.parts.is_empty() {
+        None
+    } else if hold < SHORT_HOLD {
+        Some(format!(
+            "A copy keeps the lock for only {}, and computing takes no virtual time. The results hold for work of that length. Let a copy sleep for as long as its real work takes.",
+            seconds(hold)
+        ))
+    } else {
+        (computed >= NOTICED).then(|| format!("A copy computes for {} under the lock. That takes no virtual time, so its real margins are smaller by as much.", seconds(computed)))
+    }
+}

@@ -1,0 +1,108 @@
+//! Measures the baseline in the log of a run without faults.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use fencepost_product::Need;
+use fencepost_protocols::Purpose;
+use fencepost_search::table::EVERYDAY;
+use fencepost_search::{Phase, State};
+use fencepost_world::judge::{self, HoldEnd, ViolationKind};
+
+use super::moments::Found;
+use crate::bounds::LEAST_STUCK;
+use crate::lease::LONGEST_LEASE;
+use crate::log::Log;
+use crate::plan::{Baseline, ORDERS_OF_LEADER, Writes};
+use crate::settings::Settings;
+use crate::step::{Step, longest_rest};
+use crate::time::{TICK, at_tick};
+
+/// A server tells a waiting copy of its grant within this time.
+const HANDOVER: Duration = Duration::from_millis(100);
+
+pub fn baseline(settings: &Settings, log: &Log) -> Baseline {
+    let (steps, holds) = (&log.steps, judge::holds(&log.run.history));
+    let (lock, shop) = (&log.lock.last, &log.observations.shop);
+    let orders =
+        || steps.iter().filter(|it| it.kind.phase == Phase::Sent && it.kind.request.is_order());
+    let writes = Writes::of(steps).filter(|_| !shop.is_used);
+    let is_role = !log.plan.reading.infers_jobs
+        && holds.iter().all(|it| it.ended_by == HoldEnd::Open)
+        || orders().count() >= ORDERS_OF_LEADER && orders().all(|it| it.grants == 1);
+    let mut lengths: Vec<Duration> =
+        holds.iter().map(|it| it.until.saturating_since(it.from)).collect();
+    lengths.sort();
+    let usual = lengths.get(lengths.len() / 2).copied().unwrap_or_default();
+    let usual = if is_role { usual.min(lock.expiry.enough()) } else { usual };
+    let writes_after = at_tick(usual).saturating_sub(2 * TICK);
+    let Found { moments, other_renewals } =
+        Found::of(settings, log, writes.as_ref(), is_role, [usual, writes_after]);
+    let mut facts = log.lock.facts.clone();
+    // A service may connect as it starts. Its wait for the load is no rest between two requests.
+    let start = steps.partition_point(|it| settings.has_load && it.grants == 0);
+    (facts.is_role, facts.round) = (is_role, longest_rest(&steps[start..]));
+    facts.has_sessions |= facts.leader_event.is_some();
+    // fencepost does not see a token that goes to the user's database. A user who accepts two holders relies on one.
+    let has_token = lock.has_tokens
+        || shop.has_token_on_order
+        || settings.has_verify && settings.accepts(ViolationKind::TwoHolders);
+    facts.has.extend(has_token.then_some(Need::Fencing));
+    facts.stuck_after =
+        (lock.expiry.until_taken().min(3 * LONGEST_LEASE) + 2 * facts.round).max(LEAST_STUCK);
+    let grants = steps.last().map_or(0, |it| it.grants);
+    Baseline {
+        are_grants_seen: lock.ungranted == 0 && !facts.has(Need::IndependentServers),
+        frees_lock: lock.reentries == 0,
+        has_unseen_queue: lock.home.is_none() && has_unseen_queue(steps),
+        real_lease: None,
+        facts,
+        other_renewals,
+        moments,
+        expiry: lock.expiry,
+        home: lock.home.clone(),
+        hold: lengths.last().copied().unwrap_or_default(),
+        writes_after,
+        length: log.length(),
+        grants,
+        orders: orders().count(),
+        has_unfenced_order: shop.has_order_without_token,
+        uses_shop: shop.is_used,
+        has_load: settings.has_load,
+        has_jobs: log.plan.reading.infers_jobs,
+        is_scheduled: false,
+        real_servers: settings.servers.real.clone(),
+        writes,
+        items: Default::default(),
+        silence: steps.iter().map(|it| it.silent_for).max().unwrap_or_default(),
+        steps_of_grant: steps.len() / grants.max(1) as usize,
+    }
+}
+
+/// Whether the lock passes to a rival at once, on a server whose requests may renew a session.
+fn has_unseen_queue(steps: &[Step]) -> bool {
+    let may_renew =
+        |it: &Step| matches!(it.kind.request.purpose(), Some(Purpose::Unknown | Purpose::Renewal));
+    let lines = || steps.iter().filter(|it| matches!(it.kind.phase, Phase::Start | Phase::Done));
+    steps.iter().any(may_renew)
+        && lines()
+            .zip(lines().skip(1))
+            .any(|(one, next)| one.copy != next.copy && next.at <= one.at + HANDOVER)
+}
+
+/// Whether the copies wake up together after each long rest, although their rests have begun at different times.
+pub fn is_scheduled(steps: &[Step], copies: usize) -> bool {
+    let (mut last, mut wakes) = (BTreeMap::new(), Vec::new());
+    for step in steps.iter().filter(|it| !it.kind.request.is_ping) {
+        let before = last
+            .insert(step.copy, step)
+            .filter(|it| step.at > it.at + EVERYDAY && it.kind.state != State::Holding);
+        wakes.extend(before.filter(|_| step.follows_timer).map(|it| (step.at, it.at)));
+    }
+    // The work of a holder is a rest too, if no line shows it. Only that copy wakes up after it.
+    let mut ticks = Vec::from_iter(wakes.chunk_by(|one, next| next.0 <= one.0 + HANDOVER));
+    ticks.retain(|it| {
+        it.len() == copies && it.iter().any(|one| it.iter().any(|other| one.1 > other.1 + HANDOVER))
+    });
+    ticks.len() > 1 && copies > 1
+}

@@ -1,0 +1,58 @@
+//! Chooses plans, and gives them to a [`Runner`].
+//!
+//! ```text
+//! verdict    a plain `try`, `--assume`, and cases    margins   `--margins`
+//! seeds      `--seeds`                               replay    `--plan`
+//! answer     the run that a report shows             shrink    makes its plan smaller
+//! confirm    the two requests that have lost data    ahead     tasks on spare cores
+//! gate       which faults are made in rounds         rounds/   two jobs that meet, and a probe
+//! search     each row of the table within limits     summary   what its results add up to
+//! sweep      the rows of one margin or case          progress  counts the planned faults
+//! margin     the sizes of one fault                  timers    a pass on a real server
+//! runs       makes a list of attempts                results   the result of one
+//! sizes, cases, races, near_misses   list attempts   relevance which moments a fault meets
+//! measure    the baseline                            moments   its moments
+//! reading    how to find the holds of a program that prints no lines
+//! ```
+
+mod ahead;
+mod answer;
+mod cases;
+mod confirm;
+mod gate;
+mod margin;
+mod margins;
+mod measure;
+mod moments;
+mod near_misses;
+mod progress;
+mod races;
+mod reading;
+mod relevance;
+mod replay;
+mod results;
+mod rounds;
+mod runner;
+mod runs;
+mod search;
+mod seeds;
+mod shrink;
+mod sizes;
+mod summary;
+mod sweep;
+mod timers;
+mod verdict;
+
+pub use self::answer::Answer;
+pub use self::confirm::collision;
+pub use self::margins::{CaseResult, MarginResult, Margins, margins};
+pub use self::measure::baseline;
+pub use self::reading::learn_reading;
+pub use self::replay::{Measuring, measure_and_replay, replay};
+pub use self::runner::{Judged, RunError, Runner, Task, run};
+pub use self::seeds::{Seed, Seeds, seeds};
+pub use self::summary::GroupResult;
+pub use self::verdict::{Scope, after_named, case_names, first_plan, verdict};
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,129 @@
+//! Varies the attempts that have nearly done harm. One run has only one order of the copies' timers.
+
+use std::iter::successors;
+
+use fencepost_product::{Need, Sizes};
+use fencepost_search::{Goal, Phase, State, tolerance};
+use fencepost_world::judge::Level;
+
+use super::relevance::{moments_of, other_renewals_of};
+use super::results::{CaseResults, FaultResult};
+use super::sizes::sized;
+use crate::log::{AttemptRecord, NearMiss};
+use crate::plan::{Attempt, Baseline, Moment, STALL, Stall};
+use crate::time::TICK;
+
+/// So many faults of a case are varied.
+const MOST_FAULTS: usize = 3;
+
+/// An outage gets so many lengths, each a fiftieth shorter than the last one.
+const LENGTHS: u32 = 8;
+
+pub fn attempts(tried: &[FaultResult], baseline: &Baseline) -> Vec<Attempt> {
+    let all: Vec<Attempt> = match tried.iter().map(FaultResult::level).max() {
+        // Nothing protects the data, so some moment may lose it.
+        Some(Level::Overlaps) if baseline.has_unfenced_order => {
+            let overlaps = faults(tried.iter().filter(|it| it.level() == Level::Overlaps));
+            overlaps.into_iter().flat_map(|it| moved(it, baseline)).collect()
+        }
+        Some(Level::NotJudged) => {
+            // No copy reconnects to a server that stays down.
+            let has_reconnects = |it: &Attempt| it.hits_servers() && !it.keeps_server_down();
+            let missed =
+                faults(tried.iter().filter(|it| it.lacked_rival && has_reconnects(&it.attempt)));
+            missed.into_iter().flat_map(|it| retimed(it, baseline)).collect()
+        }
+        _ => Vec::new(),
+    };
+    let mut new = Vec::new();
+    for attempt in all {
+        if !new.contains(&attempt) && tried.iter().all(|it| it.attempt != attempt) {
+            new.push(attempt);
+        }
+    }
+    new
+}
+
+/// Returns the attempts that only the order of a pool has kept harmless, with stops that cover the time from the release
+/// until the next request.
+pub fn stalled(made: &[AttemptRecord]) -> impl Iterator<Item = Attempt> {
+    let pooled = made.iter().filter(|it| it.aftermath.near_miss == Some(NearMiss::Pooled));
+    let pooled = pooled.filter_map(|it| Some((&it.attempt, it.aftermath.behind?)));
+    pooled.filter(|it| it.0.stall.is_none()).flat_map(|(attempt, [released, asked])| {
+        successors(asked.checked_sub(STALL / 4), |it| it.checked_sub(STALL / 4))
+            .take_while(move |it| *it > released)
+            .map(|after| Attempt { stall: Some(Stall { after, length: STALL }), ..attempt.clone() })
+    })
+}
+
+/// Returns the outages that gave only overlaps, each moved to the first hold.
+///
+/// A server that loses the counter of the tokens gives the first token out again. Only then do two holders have the same one.
+pub fn in_first_hold(tried: &[FaultResult], baseline: &Baseline) -> Vec<Attempt> {
+    let has_only_overlaps = tried.iter().map(FaultResult::level).max() == Some(Level::Overlaps);
+    let overlaps = tried.iter().filter(|it| it.level() == Level::Overlaps).map(|it| &it.attempt);
+    let mut all: Vec<Attempt> = Vec::new();
+    for attempt in overlaps.filter(|it| it.hits_servers() && !baseline.facts.has_sessions) {
+        // The holder has its token after the last answer of its server.
+        let moments = moments_of(baseline, &attempt.row).filter(|it| {
+            it.kind.state == State::Holding && !it.kind.is_renewal && it.kind.phase == Phase::Coming
+        });
+        for moment in moments.chain([&attempt.moment]).map(Moment::at_first_step) {
+            if all.iter().all(|it| it.moment != moment) {
+                all.push(Attempt { moment, ..attempt.clone() });
+            }
+        }
+    }
+    all.truncate(if has_only_overlaps && !baseline.has_unfenced_order { MOST_FAULTS } else { 0 });
+    all
+}
+
+/// Returns the attempts that have led to the smallest overlap. The last one has the moment of a larger fault that has lost data.
+///
+/// The earlier attempts decide which server a copy uses, and when that server's next tick ends a session.
+pub fn in_hold_of_overlap(part: &CaseResults, baseline: &Baseline) -> Option<Vec<Attempt>> {
+    let (two, lost) = (part.least(Goal::TwoHolders)?, part.least(Goal::LostData)?);
+    let made = two.plan.as_ref()?.attempts().iter();
+    let made =
+        made.filter_map(|it| Some((it.began_after?, Attempt { began_after: None, ..it.clone() })));
+    let (grants, _) = made.clone().find(|it| it.1 == two.attempt)?;
+    let mut all = Vec::from_iter(made.filter(|it| it.0 < grants).map(|it| it.1));
+    let moment = Moment { grants, ..lost.attempt.moment.clone() };
+    all.push(sized(&lost.attempt.row, two.size, &moment, baseline));
+    (all.len() > 1 && lost.size > two.size + 2 * tolerance(lost.size)).then_some(all)
+}
+
+/// Returns the first attempts that differ in more than their moment.
+fn faults<'t>(tried: impl Iterator<Item = &'t FaultResult>) -> Vec<&'t Attempt> {
+    let mut all: Vec<&Attempt> = Vec::new();
+    for FaultResult { attempt, .. } in tried {
+        if all.iter().all(|it| **it != Attempt { moment: it.moment.clone(), ..attempt.clone() }) {
+            all.push(attempt);
+        }
+    }
+    all.truncate(MOST_FAULTS);
+    all
+}
+
+fn moved<'a>(attempt: &'a Attempt, baseline: &'a Baseline) -> impl Iterator<Item = Attempt> + 'a {
+    let moments =
+        moments_of(baseline, &attempt.row).chain(other_renewals_of(baseline, &attempt.row));
+    moments.map(|it| Attempt { moment: it.clone(), ..attempt.clone() })
+}
+
+/// Returns the outage with ends that meet other phases of the reconnects, and at all moments.
+fn retimed(attempt: &Attempt, baseline: &Baseline) -> Vec<Attempt> {
+    let least = match attempt.row.sizes {
+        Sizes::Between(least, _) => Some(baseline.facts.length(least, baseline.hold)),
+        _ => None,
+    };
+    let shorter = (1..LENGTHS).filter_map(move |step| {
+        let size = attempt.size? * (50 - step) / 50;
+        (size >= least?).then(|| Attempt { size: Some(size), ..attempt.clone() })
+    });
+    // A quorum can keep a request that it has not answered.
+    let requests = moments_of(baseline, &attempt.row)
+        .filter(|it| it.kind.phase == Phase::Sent && baseline.facts.has(Need::Quorum));
+    let unanswered = requests.map(|it| Attempt { moment: it.later_by(TICK), ..attempt.clone() });
+    shorter.chain(unanswered).chain(moved(attempt, baseline)).collect()
+}

@@ -1,0 +1,241 @@
+//! Runs a saved plan.
+
+use std::sync::Arc;
+
+use fencepost_protocols::Purpose;
+use fencepost_search::table::EVERYDAY;
+use fencepost_search::{Limits, Phase};
+use fencepost_world::words::count;
+
+use super::answer::Answer;
+use super::progress::Progress;
+use super::relevance::moments_of;
+use super::results::{doubt_of, worst};
+use super::rounds::{Player, Survey, Wanted};
+use super::runner::{self, RunError, Runner, run_unless_stopped};
+use super::search::Search;
+use super::verdict::{first_plan, smallest};
+use crate::checkers::{Doubt, doubt, has_nothing_to_judge};
+use crate::log::{AttemptRecord, Log};
+use crate::plan::{Attempt, Baseline, Faults, Moment, Plan, Series, Writes};
+use crate::settings::Settings;
+
+const GONE: &str = "The failure of the saved plan did not come again.";
+
+/// How a search has measured the program. A plan file has this in the place of the measurements.
+#[derive(Clone, Debug, Default)]
+pub struct Measuring {
+    /// The stock of the run without faults.
+    pub stock: u64,
+    /// See [`Baseline::is_scheduled`].
+    pub keeps_schedule: bool,
+    pub needs_lease: bool,
+}
+
+impl Measuring {
+    pub fn of(plan: &Plan, stock: u64) -> Self {
+        let Some(Series { baseline, .. }) = plan.series() else {
+            return Self { stock, ..Self::default() };
+        };
+        Self {
+            stock,
+            keeps_schedule: baseline.is_scheduled,
+            needs_lease: baseline.real_lease.is_some(),
+        }
+    }
+}
+
+/// Measures the program in a run without faults, and then runs a plan that lacks these measurements.
+pub fn measure_and_replay(
+    runner: &dyn Runner,
+    plan: &Plan,
+    how: &Measuring,
+) -> Result<Answer, RunError> {
+    if matches!(plan.faults, Faults::None) || needs_rounds(plan) {
+        return replay(runner, plan);
+    }
+    let first = runner::run(runner, &Plan { stock: how.stock, ..plan.with(Faults::None) })?;
+    // The named faults of a search also follow a first run with a lesser failure.
+    let has_failed = first.findings.has_failed && plan.series().is_some();
+    if has_failed || has_nothing_to_judge(&first.log) || runner.is_stopped() {
+        return Ok(Answer::of(Arc::new(first), runner.settings()));
+    }
+    let mut plan = Plan { reading: first.log.plan.reading.clone(), ..plan.clone() };
+    if let Faults::AtMoments(series) = &mut plan.faults {
+        let mut search = Search::new(runner, &first, Limits::default(), false);
+        Arc::make_mut(&mut search.baseline).is_scheduled = how.keeps_schedule;
+        if how.needs_lease {
+            search.measure_lease()?;
+        }
+        series.baseline = search.baseline;
+    }
+    replay(runner, &plan)
+}
+
+/// Returns the answer for the run of a saved plan. A pass counts only if each of its attempts could have done harm.
+pub fn replay(runner: &dyn Runner, plan: &Plan) -> Result<Answer, RunError> {
+    if needs_rounds(plan) {
+        return in_rounds(runner, plan);
+    }
+    let (mut run, settings) = (runner::run(runner, plan)?, runner.settings());
+    if let Some(renewed) = with_new_writes(runner, &run.log)? {
+        run = runner::run(runner, &renewed)?;
+    }
+    let run = Arc::new(run);
+    let (mut answer, log) = (Answer::of(run.clone(), settings), &run.log);
+    let attempts = log.plan.attempts().iter().enumerate();
+    // The run of the failure has ended before the others.
+    for (entry, attempt) in
+        attempts.filter(|it| it.1.began_after.is_some() && !run.findings.has_failed)
+    {
+        answer.doubts.extend(match log.made.iter().rfind(|it| it.entry == entry) {
+            Some(made) if made.has_target() => weakness(made, settings, log),
+            _ => Some(never_came(attempt)),
+        });
+    }
+    let is_timed = |it: &&Attempt| it.began_after.is_some() && !it.moment.delay.is_zero();
+    if let Some(timed) = plan.attempts().iter().rfind(is_timed).filter(|_| !run.findings.has_failed)
+    {
+        answer = at_all_moments(runner, plan, timed, answer)?;
+    }
+    let has_passed =
+        !answer.run.findings.has_failed && answer.doubts.is_empty() && !runner.is_stopped();
+    answer.causes.extend(has_passed.then(|| GONE.to_owned()));
+    Ok(answer)
+}
+
+fn needs_rounds(plan: &Plan) -> bool {
+    plan.rounds().is_some() || plan.attempts().iter().any(|it| it.moment.item.0)
+}
+
+/// A fix may move a step or add one. So the fault of a round meets all steps before its plan passes.
+fn in_rounds(runner: &dyn Runner, plan: &Plan) -> Result<Answer, RunError> {
+    let answer = |run| Answer::of(Arc::new(run), runner.settings());
+    let calm = || {
+        runner::run(
+            runner,
+            &first_plan(&Plan { reading: Default::default(), ..plan.with(Faults::None) }),
+        )
+        .map(answer)
+    };
+    let longest_stop = plan.rounds().map_or(EVERYDAY, |it| it.longest_stop);
+    let mut player = match Player::survey(runner, plan, None, longest_stop)? {
+        Survey::Ready(player) => player,
+        Survey::Failed(run) => return Ok(answer(*run)),
+        Survey::NoJobs => return Ok(Answer { doubts: vec![no_rounds()], ..calm()? }),
+    };
+    let same = match plan.rounds().map(|it| player.replay(it)).transpose()?.flatten().map(answer) {
+        Some(same) if same.run.findings.has_failed => return Ok(same),
+        same => same,
+    };
+    let saved = plan.rounds().map_or(&[][..], |it| &it.list).iter().map(Wanted::like);
+    let older = plan
+        .attempts()
+        .iter()
+        .filter(|it| it.moment.item.0)
+        .map(|it| Wanted { rows: vec![(it.row, it.size)], ..Wanted::default() });
+    let mut all = Vec::new();
+    for wanted in saved.chain(older) {
+        if !all.contains(&wanted) && player.results().all(|it| !it.has_failed) {
+            player.play(&wanted)?;
+        }
+        all.push(wanted);
+    }
+    if let Some(run) =
+        worst(player.results()).filter(|it| it.has_failed).and_then(|it| it.run.clone())
+    {
+        return Ok(Answer::of(run, runner.settings()));
+    }
+    let (mut passed, rounds) = (same.map_or_else(calm, Ok)?, player.results().count() as u64);
+    passed.doubts.extend(
+        player
+            .results()
+            .find_map(|it| it.doubt.clone())
+            .or((rounds == 0 && !all.is_empty()).then(no_rounds)),
+    );
+    passed.extent = Some(format!(
+        "{}, in {}",
+        count(rounds, "round", "rounds"),
+        count(player.runs, "run", "runs")
+    ));
+    let has_passed =
+        !passed.run.findings.has_failed && passed.doubts.is_empty() && !runner.is_stopped();
+    passed.causes.extend(has_passed.then(|| GONE.to_owned()));
+    Ok(passed)
+}
+
+fn no_rounds() -> Doubt {
+    doubt(
+        "The plan needs two jobs on the same data, and none came.",
+        "Run the command without `--plan`.",
+    )
+}
+
+/// A fix may change the writes by which the plan knows an order. The copies then only seem to have stopped.
+fn with_new_writes(runner: &dyn Runner, log: &Log) -> Result<Option<Plan>, RunError> {
+    let has_stopped = log.made.iter().any(|it| it.aftermath.has_stopped);
+    let is_outdated = |it: &&Series| {
+        has_stopped && it.baseline.writes.as_ref().is_some_and(|it| !it.are_all_in(&log.steps))
+    };
+    let Some(series) = log.plan.series().filter(is_outdated) else { return Ok(None) };
+    let first = run_unless_stopped(runner, &log.plan.with(Faults::None))?;
+    Ok(first.map(|first| {
+        let writes = Writes::of(&first.log.steps);
+        let baseline = Arc::new(Baseline { writes, ..Baseline::clone(&series.baseline) });
+        log.plan.with(Faults::AtMoments(Series { baseline, ..series.clone() }))
+    }))
+}
+
+/// An attempt that follows the clock misses its step after the least change of the program. So its fault meets all
+/// moments of the changed program before the plan passes.
+fn at_all_moments(
+    runner: &dyn Runner,
+    plan: &Plan,
+    timed: &Attempt,
+    passed: Answer,
+) -> Result<Answer, RunError> {
+    let Some(first) = run_unless_stopped(runner, &plan.with(Faults::None))? else {
+        return Ok(passed);
+    };
+    if first.findings.has_failed {
+        return Ok(Answer::of(Arc::new(first), runner.settings()));
+    }
+    let mut search = Search::new(runner, &first, Limits::default(), false);
+    let moved =
+        |moment: &Moment| Attempt { moment: moment.clone(), began_after: None, ..timed.clone() };
+    let attempts = Vec::from_iter(moments_of(&search.baseline, &timed.row).map(moved));
+    search.progress = Progress::new([(timed.row.name, attempts.clone())]);
+    let mut runs = search.runs(timed.row.name);
+    runs.make(attempts)?;
+    let tried = &runs.part.tried;
+    let untried = tried.is_empty().then(|| never_came(timed));
+    let doubts = Vec::from_iter(
+        search
+            .obstacle
+            .clone()
+            .or(untried)
+            .or_else(|| tried.iter().find_map(|it| it.doubt.clone())),
+    );
+    let failure = smallest(&search, tried.iter().filter(|it| it.has_failed).collect())?;
+    Ok(failure.unwrap_or(Answer { doubts, ..passed }))
+}
+
+fn weakness(made: &AttemptRecord, settings: &Settings, log: &Log) -> Option<Doubt> {
+    // A fix may change the writes by which the plan knows an order. So any write shows that the copies go on.
+    let over = made.began + made.attempt.moment.delay + made.size;
+    let has_written = log.steps.iter().any(|it| it.at > over && it.is(Phase::Sent, Purpose::Write));
+    let has_recovered = made.aftermath.is_settled || has_written || made.attempt.pairs.is_some();
+    let is_weak = made.aftermath.near_miss.is_some() || !has_recovered;
+    is_weak.then(|| doubt_of(made, settings, log)).flatten()
+}
+
+fn never_came(Attempt { row, moment, .. }: &Attempt) -> Doubt {
+    let place = match moment.kind.request.name.as_str() {
+        "" => "a grant or a release".to_owned(),
+        request => format!("`{request}`"),
+    };
+    doubt(
+        format!("The plan begins `{}` at {place}, and that moment did not come.", row.name),
+        "Run the command without `--plan`, so that fencepost finds the moments of the changed program.",
+    )
+}

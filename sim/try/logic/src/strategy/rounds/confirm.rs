@@ -1,0 +1,129 @@
+//! Finds the round that has made a run fail. A failure counts only if the search itself has not caused it.
+
+use fencepost_world::judge::{Level, ViolationKind};
+
+use crate::checkers::collision::{is_uneven, pairs};
+use crate::checkers::{Probed, VERIFY, probed};
+use crate::log::Played;
+use crate::plan::{Faults, Round, Rounds};
+use crate::settings::Settings;
+use crate::strategy::runner::{Judged, RunError, Runner, run_unless_stopped};
+
+/// So many rounds are tried alone before a bisection.
+const MOST_SUSPECTS: usize = 2;
+
+pub enum Confirmed {
+    /// The smallest run that fails.
+    Failure(Box<Judged>),
+    /// The data is wrong only with the requests that a probe has added.
+    OnlyByRepeats,
+    /// It fails also without the faults, because workers were held back.
+    ByHolding,
+    /// The work stops also without the faults.
+    ByItself,
+}
+
+struct Reruns<'r> {
+    runner: &'r dyn Runner,
+    failed: &'r Judged,
+    rounds: &'r Rounds,
+}
+
+pub fn confirm(
+    runner: &dyn Runner,
+    failed: &Judged,
+    rounds: &Rounds,
+) -> Result<Confirmed, RunError> {
+    let is_stuck = failed.findings.rank().1 == Level::GetsStuck;
+    // Only a probe needs repeated requests.
+    let rounds = &Rounds { repeats_requests: is_stuck, is_hasty: false, ..rounds.clone() };
+    let reruns = Reruns { runner, failed, rounds };
+    let Some(smallest) = reruns.smallest()? else { return Ok(Confirmed::OnlyByRepeats) };
+    let has_held_long = smallest.log.rounds.longest_hold > rounds.longest_stop;
+    if let Some(own) = smallest.log.plan.rounds().filter(|_| is_stuck || has_held_long)
+        && reruns.failing(Rounds { is_control: true, ..own.clone() })?.is_some()
+    {
+        return Ok(if has_held_long { Confirmed::ByHolding } else { Confirmed::ByItself });
+    }
+    Ok(Confirmed::Failure(Box::new(smallest)))
+}
+
+impl Reruns<'_> {
+    /// Returns the run of these rounds if it is as bad as the failure.
+    fn failing(&self, rounds: Rounds) -> Result<Option<Judged>, RunError> {
+        let run =
+            run_unless_stopped(self.runner, &self.failed.log.plan.with(Faults::InRounds(rounds)))?;
+        Ok(run.filter(|it| it.findings.rank() >= self.failed.findings.rank()))
+    }
+
+    fn only(&self, played: &[Played]) -> Result<Option<Judged>, RunError> {
+        let list: Vec<Round> = played.iter().map(|it| self.rounds.list[it.entry].clone()).collect();
+        self.failing(Rounds { list, most: None, ..self.rounds.clone() })
+    }
+
+    fn smallest(&self) -> Result<Option<Judged>, RunError> {
+        let log = &self.failed.log;
+        let is_exact = self.rounds.repeats_requests || !log.rounds.has_extra_work();
+        if self.rounds.list.len() == 1 && is_exact {
+            return Ok(Some(self.failed.clone()));
+        }
+        let suspects = suspects(self.failed, self.runner.settings());
+        for &place in &suspects {
+            if let Some(run) = self.only(&log.rounds.played[place..=place])? {
+                return Ok(Some(run));
+            }
+        }
+        let whole =
+            if is_exact { Some(self.failed.clone()) } else { self.failing(self.rounds.clone())? };
+        let Some(mut run) = whole else { return Ok(None) };
+        // `--verify` judges only the end of a run.
+        let (mut passes, mut fails) = (0, run.log.rounds.played.len());
+        while fails > passes + 1 && run.findings.verdict.first(ViolationKind::StuckLock).is_none() {
+            let middle = usize::midpoint(passes, fails);
+            let same = run.log.plan.rounds().unwrap_or(self.rounds).clone();
+            match self.failing(Rounds { most: Some(middle), ..same })? {
+                Some(shorter) => (run, fails) = (shorter, middle),
+                None => passes = middle,
+            }
+        }
+        // An earlier round can leave the harm that the last one shows.
+        let played = &run.log.rounds.played;
+        let last = played.len().saturating_sub(1);
+        let firsts = [Some(last).filter(|it| !suspects.contains(it)), last.checked_sub(1)];
+        for first in firsts.into_iter().flatten() {
+            if let Some(run) = self.only(&played[first..])? {
+                return Ok(Some(run));
+            }
+        }
+        Ok(Some(run))
+    }
+}
+
+/// Returns the places of the rounds in which the log shows something wrong.
+fn suspects(Judged { log, findings }: &Judged, settings: &Settings) -> Vec<usize> {
+    let played = &log.rounds.played;
+    if let Some(rounds) = log.plan.rounds().filter(|_| findings.rank().1 == Level::GetsStuck) {
+        return Vec::from_iter(
+            played
+                .iter()
+                .position(|it| matches!(probed(settings, log, rounds, it), Probed::Stuck(..))),
+        );
+    }
+    let worst = findings
+        .verdict
+        .violations
+        .iter()
+        .filter(|it| it.kind != VERIFY && Level::of([it.kind]) == findings.rank().1);
+    let times = match Vec::from_iter(worst.map(|it| it.at).take(1)) {
+        none if none.is_empty() => pairs(log).iter().map(|it| it.ends()).collect(),
+        first => first,
+    };
+    let at_times = times
+        .into_iter()
+        .filter_map(|at| played.iter().position(|it| it.began <= at && at <= it.ended));
+    let mut all =
+        Vec::from_iter(at_times.chain((0..played.len()).filter(|it| is_uneven(&played[*it], log))));
+    all.dedup();
+    all.truncate(MOST_SUSPECTS);
+    all
+}

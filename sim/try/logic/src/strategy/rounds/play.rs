@@ -1,0 +1,441 @@
+//! Plays a list of rounds in as few runs as it can.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use fencepost_search::table::{ALL_LIMITS, EVERYDAY};
+use fencepost_world::judge::Level;
+use fencepost_world::words::count;
+
+use super::confirm::{Confirmed, confirm};
+use super::list::{Wanted, is_rare};
+use super::measure;
+use crate::bounds::LEAST_STUCK;
+use crate::checkers::{Doubt, Probed, doubt, probed};
+use crate::log::{End, Log, Missed, Played};
+use crate::plan::{Faults, Plan, Reading, Role, Round, Rounds};
+use crate::strategy::results::{CaseResults, FaultResult};
+use crate::strategy::runner::{Judged, RunError, Runner, run_unless_stopped};
+use crate::time::{Time, size_in_words};
+
+/// The search ends after so many runs in which no round has counted.
+const MOST_IDLE_RUNS: usize = 3;
+
+pub enum Survey<'r> {
+    /// The traffic shows no jobs.
+    NoJobs,
+    /// The program fails if it does one job after the other.
+    Failed(Box<Judged>),
+    Ready(Box<Player<'r>>),
+}
+
+pub struct Player<'r> {
+    runner: &'r dyn Runner,
+    plan: Plan,
+    /// The settings of each run.
+    rounds: Rounds,
+    /// Whether the jobs have all the work on the data. Otherwise the faults have to follow the holds too.
+    pub sees_all: bool,
+    /// The results by the name of their fault.
+    pub parts: Vec<CaseResults>,
+    pub runs: u64,
+}
+
+impl<'r> Player<'r> {
+    /// `first` is a run of `plan` without faults. Most services need another one, in which the requests come one at a time.
+    pub fn survey(
+        runner: &'r dyn Runner,
+        plan: &Plan,
+        first: Option<&Log>,
+        longest_stop: Duration,
+    ) -> Result<Survey<'r>, RunError> {
+        let settings = runner.settings();
+        if settings.copies_of_each < 2
+            || first.is_some_and(|it| {
+                it.span.time == Time::Real || settings.has_load && it.traffic.calls.is_empty()
+            })
+        {
+            return Ok(Survey::NoJobs);
+        }
+        let reading =
+            Reading { hidden_writes: plan.reading.hidden_writes.clone(), ..Reading::default() };
+        let mut plan = Plan {
+            reading,
+            time: Some(Time::Virtual),
+            is_for_rounds: true,
+            ..plan.with(Faults::None)
+        };
+        let mut rounds = Rounds {
+            longest_stop: longest_stop.min(EVERYDAY),
+            repeats_requests: true,
+            is_hasty: true,
+            workload: Arc::new(measure::fleets(settings)),
+            ..Rounds::default()
+        };
+        let own = match first {
+            Some(log) if !settings.has_load || measure::shows_each_job(settings, log) => None,
+            _ => {
+                runner.tell("watching the jobs without faults");
+                run_unless_stopped(
+                    runner,
+                    &if settings.has_load {
+                        plan.with(Faults::InRounds(rounds.clone()))
+                    } else {
+                        plan.clone()
+                    },
+                )?
+            }
+        };
+        let log = match &own {
+            Some(run) if run.findings.has_failed => {
+                return Ok(Survey::Failed(Box::new(run.clone())));
+            }
+            Some(run) => Some(&run.log),
+            None => first.filter(|_| !runner.is_stopped()),
+        };
+        let Some(log) = log else { return Ok(Survey::NoJobs) };
+        let workload = measure::workload(settings, log);
+        tracing::debug!(fleets = ?workload.fleets, "the run without faults has shown the jobs");
+        for kind in &workload.kinds {
+            let steps = Vec::from_iter(
+                kind.steps.iter().map(|it| format!("{} ({:?})", it.id.request, it.role)),
+            )
+            .join(", ");
+            tracing::debug!(steps, jobs = kind.count(), items = kind.done.len(), sold_out = kind.sold_out.len(), kind.is_finite, rivals = ?kind.rivals, "a kind of job");
+        }
+        if workload.kinds.is_empty() || workload.kinds.iter().any(|it| it.steps.is_empty()) {
+            return Ok(Survey::NoJobs);
+        }
+        let sees_all = log.shows_data()
+            && measure::is_regular(log, &workload)
+            && !first.is_some_and(|it| measure::works_in_background(settings, it));
+        // The lines of a program with one lock still show two holders.
+        let lacks_holds = !log.observations.lines.has_any || log.lock.keys.len() > 1;
+        plan.reading = Reading {
+            infers_holds: lacks_holds,
+            infers_jobs: lacks_holds,
+            hidden_writes: log.plan.reading.hidden_writes.clone(),
+            ..Reading::default()
+        };
+        rounds.workload = Arc::new(workload);
+        Ok(Survey::Ready(Box::new(Self {
+            runner,
+            plan,
+            rounds,
+            sees_all,
+            parts: Vec::new(),
+            runs: own.iter().len() as u64,
+        })))
+    }
+
+    /// Returns why no round can take place, if none can.
+    pub fn obstacle(&self) -> Option<Doubt> {
+        self.rounds.workload.kinds.iter().all(|it| it.rivals.is_empty()).then(|| {
+            doubt(
+                "No two copies got a request for the same data.",
+                "Let the load order the same item from several copies at the same time.",
+            )
+        })
+    }
+
+    /// Whether a stored function may find its last piece without a sign in the traffic.
+    pub fn has_hidden_work(&self) -> bool {
+        let real = &self.runner.settings().servers.real;
+        let is_hidden = |kind: &&crate::plan::JobKind| {
+            kind.sold_out.is_empty() && kind.steps.iter().all(|it| it.role != Role::Take)
+        };
+        let mut steps =
+            self.rounds.workload.kinds.iter().filter(is_hidden).flat_map(|it| &it.steps);
+        steps.any(|it| {
+            it.role == Role::Write && it.commits && it.is_opaque && real.contains(&it.server)
+        })
+    }
+
+    pub fn results(&self) -> impl Iterator<Item = &FaultResult> {
+        self.parts.iter().flat_map(|it| &it.tried)
+    }
+
+    /// Returns the run of a saved plan. `None` if the program no longer has its steps.
+    pub fn replay(&mut self, saved: &Rounds) -> Result<Option<Judged>, RunError> {
+        let workload = self.rounds.workload.clone();
+        (self.rounds.keeps_schedule, self.runs) = (saved.keeps_schedule, self.runs + 1);
+        if !saved.list.iter().all(|round| {
+            workload.kinds.get(round.kind).is_some_and(|it| it.place_of(&round.step).is_some())
+        }) {
+            return Ok(None);
+        }
+        run_unless_stopped(
+            self.runner,
+            &self.plan.with(Faults::InRounds(Rounds { workload, ..saved.clone() })),
+        )
+    }
+
+    /// Plays the rounds for these faults, until the program gets stuck or loses data.
+    pub fn play(&mut self, wanted: &Wanted) -> Result<(), RunError> {
+        let mut left = wanted.rounds(&self.rounds.workload, &self.runner.settings().servers);
+        let (total, runs_before, mut idle_runs) = (left.len(), self.runs, 0);
+        let mut worst = (false, Level::LosesData);
+        // Whether the first of the rounds that are left has failed a hasty probe.
+        let (mut is_suspect, mut before_suspect) = (false, Vec::new());
+        while !left.is_empty() && idle_runs < MOST_IDLE_RUNS {
+            self.tell(total, left.len(), self.runs - runs_before);
+            let rounds = Rounds {
+                list: left[..if is_suspect { 1 } else { left.len() }].to_vec(),
+                ..self.rounds.clone()
+            };
+            let Some(run) =
+                run_unless_stopped(self.runner, &self.plan.with(Faults::InRounds(rounds.clone())))?
+            else {
+                break;
+            };
+            self.runs += 1;
+            let judged = self.with_data_judged(&run, &rounds)?;
+            let failed = judged
+                .as_ref()
+                .filter(|it| it.findings.rank() > run.findings.rank())
+                .unwrap_or(&run);
+            if failed.findings.rank() > worst {
+                let level = failed.findings.rank().1;
+                self.runner.announce(&format!("a run has failed ({level}); looking for its round"));
+                match confirm(self.runner, failed, failed.log.plan.rounds().unwrap_or(&rounds))? {
+                    Confirmed::ByHolding => {
+                        self.rounds.keeps_schedule = true;
+                        continue;
+                    }
+                    Confirmed::Failure(smallest) => {
+                        worst = smallest.findings.rank();
+                        self.add_failure(*smallest, &left[0]);
+                    }
+                    Confirmed::OnlyByRepeats | Confirmed::ByItself => {}
+                }
+            }
+            let run = Arc::new(run);
+            let mut done = self.take(&run, &rounds);
+            if worst >= (true, Level::GetsStuck) {
+                break;
+            }
+            if done.is_empty() {
+                let entry = run.log.rounds.played.first().map_or(0, |it| it.entry);
+                done = self.give_up(entry, &run.log, &rounds);
+                let is_of_service = |it: &Round| {
+                    rounds.workload.fleets[rounds.workload.kinds[it.kind].fleet].is_service
+                        && it.rival == 0
+                };
+                left.extend(
+                    done.iter()
+                        .filter_map(|it| rounds.list[*it].alone())
+                        .filter(is_of_service)
+                        .filter(|_| run.log.rounds.played.is_empty()),
+                );
+                idle_runs += usize::from(self.results().any(|it| it.doubt.is_some()));
+            }
+            // It has passed alone. So the lease is long, or the earlier rounds have added up to its failure.
+            self.rounds.is_hasty &= !is_suspect;
+            let suspect =
+                suspect(&run.log, &rounds).filter(|it| done.insert(*it)).map(|it| left[it].clone());
+            if is_suspect {
+                left.splice(1..1, before_suspect.drain(..));
+            } else if suspect.is_some() {
+                before_suspect =
+                    run.log.rounds.played.iter().map(|it| left[it.entry].clone()).collect();
+            }
+            let mut places = 0..;
+            left.retain(|_| places.next().is_some_and(|it| !done.contains(&it)));
+            is_suspect = suspect.is_some();
+            left.splice(..0, suspect);
+        }
+        Ok(())
+    }
+
+    /// If `--verify` has failed after a run that was broken off, it returns the run without its last round.
+    fn with_data_judged(
+        &mut self,
+        Judged { log, .. }: &Judged,
+        rounds: &Rounds,
+    ) -> Result<Option<Judged>, RunError> {
+        let earlier = log.rounds.played.len().saturating_sub(1);
+        if !log.rounds.is_broken_off
+            || earlier == 0
+            || log.verification.as_ref().is_none_or(|it| it.passed)
+        {
+            return Ok(None);
+        }
+        self.runs += 1;
+        run_unless_stopped(
+            self.runner,
+            &self.plan.with(Faults::InRounds(Rounds { most: Some(earlier), ..rounds.clone() })),
+        )
+    }
+
+    fn tell(&self, total: usize, left: usize, runs: u64) {
+        let done = total.saturating_sub(left);
+        let rest = (left as u64 * runs).div_ceil(done.max(1) as u64);
+        let time = self.runner.last_run_took().map(|it| {
+            format!(", about {}", size_in_words(Duration::from_secs(it.as_secs().max(1) * rest)))
+        });
+        let more = if self.runner.settings().has_load {
+            "a larger load"
+        } else {
+            "more work for the copies"
+        };
+        let advice = if rest > 1 { "would shorten that" } else { "would save little" };
+        self.runner.tell(&match runs {
+            0 => format!("0 of {total} rounds"),
+            _ => format!(
+                "{done} of {total} rounds; the rest takes {}{}; {more} {advice}",
+                count(rest, "run", "runs"),
+                time.unwrap_or_default()
+            ),
+        });
+    }
+
+    /// Keeps the rounds that count. Returns the places of those that need no further run.
+    fn take(&mut self, run: &Arc<Judged>, rounds: &Rounds) -> BTreeSet<usize> {
+        let (settings, log, mut done) = (self.runner.settings(), &run.log, BTreeSet::new());
+        for played in &log.rounds.played {
+            let round = &rounds.list[played.entry];
+            let during = run
+                .findings
+                .verdict
+                .violations
+                .iter()
+                .filter(|it| (played.began..=played.ended).contains(&it.at));
+            let accepted =
+                BTreeSet::from_iter(during.map(|it| it.kind).filter(|it| settings.accepts(*it)));
+            let is_judged = match probed(settings, log, rounds, played) {
+                Probed::Recovered => true,
+                Probed::Stuck(..) => {
+                    settings.accepts(fencepost_world::judge::ViolationKind::StuckLock)
+                }
+                Probed::Unknown => false,
+            };
+            if is_judged
+                && played.has_met(round, &log.rounds.jobs, &rounds.workload)
+                && done.insert(played.entry)
+            {
+                let run = (!accepted.is_empty() && !run.findings.has_failed).then(|| run.clone());
+                self.add(round, FaultResult { kinds: accepted, run, ..tried(round, Some(played)) });
+            }
+        }
+        // Some steps come only with a rival, or with a cold cache.
+        let is_optional = |round: &Round| {
+            let kind = &rounds.workload.kinds[round.kind];
+            round.hits_waiter.is_some()
+                || kind.place_of(&round.step).is_some_and(|it| {
+                    kind.steps[it].is_optional || kind.steps[it].role < Role::Write
+                })
+        };
+        done.extend(
+            log.rounds
+                .missed
+                .iter()
+                .filter(|it| it.1 == Missed::NoStep && is_optional(&rounds.list[it.0]))
+                .map(|it| it.0),
+        );
+        done
+    }
+
+    /// A round has not counted although it had all the work of a run. Returns it and those that need the same jobs.
+    fn give_up(&mut self, entry: usize, log: &Log, rounds: &Rounds) -> BTreeSet<usize> {
+        let (round, played) =
+            (&rounds.list[entry], log.rounds.played.iter().rfind(|it| it.entry == entry));
+        let has_met =
+            played.is_some_and(|it| it.has_met(round, &log.rounds.jobs, &rounds.workload));
+        let more_work = match self.runner.settings().has_load {
+            _ if log.span.end == End::Limit => "Raise `--limit`.",
+            _ if log.span.end == End::Full => "Let a copy that waits ask less often under test.",
+            true => {
+                "Let the load order the same item from several copies at the same time, and go on after an error."
+            }
+            false => {
+                "Give the copies more work on the same items, and let them go on after an error."
+            }
+        };
+        let cause = match played.and_then(|it| log.sentence_of_round(it)) {
+            Some(fault) if has_met => {
+                format!("{fault} The work ended before it showed whether the copies get over that.")
+            }
+            Some(fault) => format!("{fault} No other copy came for the same data meanwhile."),
+            None => {
+                format!("No two jobs on the same data came to `{}` together.", round.step.request)
+            }
+        };
+        // Such jobs have come only by chance, or never at the same time.
+        let is_extra = (round.rival > 0 || is_rare(round.kind, &rounds.workload)) && !has_met;
+        if !is_extra {
+            self.add(
+                round,
+                FaultResult { doubt: Some(doubt(cause, more_work)), ..tried(round, played) },
+            );
+        }
+        let is_alike = |it: &Round| {
+            (it.kind, it.rival, it.is_last_piece) == (round.kind, round.rival, round.is_last_piece)
+        };
+        (0..rounds.list.len())
+            .filter(|it| {
+                *it == entry || (is_extra || played.is_none()) && is_alike(&rounds.list[*it])
+            })
+            .collect()
+    }
+
+    /// `first` stands for the round if the run has failed before any.
+    fn add_failure(&mut self, run: Judged, first: &Round) {
+        let played = run.log.rounds.played.last();
+        let round = played
+            .zip(run.log.plan.rounds())
+            .map_or(first, |(it, rounds)| &rounds.list[it.entry])
+            .clone();
+        let failure = FaultResult {
+            size: played.map_or(round.size, |it| it.size),
+            kinds: run.findings.verdict.kinds(),
+            has_failed: true,
+            detail: run.findings.verdict.violations.last().map(|it| it.detail.clone()),
+            plan: Some(Arc::new(run.log.saved_plan())),
+            ..tried(&round, played)
+        };
+        self.add(&round, FaultResult { run: Some(Arc::new(run)), ..failure });
+    }
+
+    fn add(&mut self, round: &Round, tried: FaultResult) {
+        let name = if round.is_sum() { ALL_LIMITS.name } else { round.row.name };
+        match self.parts.iter_mut().find(|it| it.name == name) {
+            Some(part) => part.tried.push(tried),
+            None => {
+                self.parts.push(CaseResults { name, tried: vec![tried], ..CaseResults::default() })
+            }
+        }
+    }
+}
+
+/// Returns the place of the round whose hasty probe has ended the run, although work was left.
+fn suspect(log: &Log, rounds: &Rounds) -> Option<usize> {
+    let (last, jobs) = (log.rounds.played.iter().skip(1).next_back()?, &log.rounds.jobs);
+    let kind = &rounds.workload.kinds[rounds.list[last.entry].kind];
+    let has_failed =
+        last.ended >= last.healed? + LEAST_STUCK && !last.unserved(jobs, kind).is_empty();
+    (rounds.is_hasty
+        && has_failed
+        && !last.may_lack_work(jobs, kind, &rounds.workload.fleets[kind.fleet]))
+    .then_some(last.entry)
+}
+
+/// Returns the result of a round that has done no harm.
+fn tried(round: &Round, played: Option<&Played>) -> FaultResult {
+    let request = played.map_or(&round.step.request, |it| &it.request);
+    FaultResult {
+        attempt: round.attempt(request),
+        size: round.size,
+        kinds: BTreeSet::new(),
+        has_failed: false,
+        sentence: played
+            .map(|it| round.sentence(it.copy + 1, it.size, request))
+            .unwrap_or_default(),
+        detail: None,
+        blocked: (Duration::ZERO, false),
+        doubt: None,
+        lacked_rival: false,
+        plan: None,
+        run: None,
+    }
+}

@@ -1,0 +1,124 @@
+use std::sync::Arc;
+
+use fencepost_search::Phase;
+use fencepost_search::table::{EVERYDAY, HOLDER_KILLED, PAUSE};
+
+use super::{Wanted, measure};
+use crate::checkers::{Probed, probed};
+use crate::log::{Log, Played};
+use crate::plan::{Role, Round, Rounds, Workload};
+use crate::testing::{at, settings, shop, with};
+
+const TAKE: &str = "UPDATE lease SET owner = 'me' WHERE item = # AND owner = ''";
+const WORK: &str =
+    "SELECT stock FROM item WHERE id = # -> 9 / UPDATE item SET stock = 8 WHERE id = #";
+const FREE: &str = "UPDATE lease SET owner = '' WHERE item = #";
+
+/// Writes out jobs such as `1 sells 7`, `2 takes 7` and `2 misses 7`.
+fn log(jobs: &str) -> Log {
+    let lines = jobs.split(", ").map(|job| {
+        let [copy, verb, item] = Vec::from_iter(job.split(' '))[..] else { return job.to_owned() };
+        let text = match verb {
+            "sells" => format!("{TAKE} / {WORK} / {FREE}"),
+            "takes" => TAKE.to_owned(),
+            _ => format!("{TAKE} -> none"),
+        };
+        format!("{copy} {}", text.replace('#', item).replace(" / ", &format!(" / {copy} ")))
+    });
+    with(shop(&Vec::from_iter(lines).join("\n")), |it| {
+        it.host.verify_words = ["item".to_owned()].into()
+    })
+}
+
+fn workload() -> Workload {
+    measure::workload(
+        &settings(),
+        &log(&["1 sells 7, 2 sells 7, 1 sells 8, 2 sells 8"; 3].join(", ")),
+    )
+}
+
+#[test]
+fn jobs_that_differ_only_in_their_item_are_one_kind() {
+    let [kind] = &workload().kinds[..] else { panic!("not one kind") };
+    assert_eq!(
+        Vec::from_iter(kind.steps.iter().map(|it| it.role)),
+        [Role::Take, Role::Read, Role::Write, Role::Release]
+    );
+    assert_eq!(Vec::from_iter(kind.done.values().map(Vec::len)), [6, 6]);
+}
+
+#[test]
+fn a_debit_and_a_credit_are_work_and_no_lock() {
+    let text = "1 UPDATE item SET n = n - 1 WHERE id = 1 / 1 UPDATE item SET n = n + 1 WHERE id = 2 / 1 INSERT INTO log VALUES (1)";
+    let log = with(shop(text), |it| it.host.verify_words = ["item".to_owned()].into());
+    let roles = log.traffic.exchanges.iter().map(|it| log.roles().of(&it.request));
+    assert_eq!(Vec::from_iter(roles), [Role::Write, Role::Write, Role::SideWrite]);
+}
+
+#[test]
+fn the_pause_before_the_write_comes_first_and_the_crashes_last() {
+    let wanted =
+        Wanted { rows: vec![(HOLDER_KILLED, None), (PAUSE, Some(EVERYDAY))], ..Wanted::default() };
+    let all = wanted.rounds(&workload(), &settings().servers);
+    let names = Vec::from_iter(all.iter().map(|it| format!("{} {}", it.row.name, it.step.request)));
+    assert_eq!(names[0], "pause UPDATE item");
+    assert_eq!(
+        names[names.len() - 2..],
+        ["holder-killed UPDATE lease", "holder-killed UPDATE item"]
+    );
+}
+
+/// The first job gets a crash. Returns the result of a probe of this length, and whether a rival has come.
+fn after_crash(later: &str, seconds: u64) -> (Probed, bool) {
+    let (workload, mut log) = (Arc::new(workload()), log(&format!("1 takes 7, {later}")));
+    let first = with(log.traffic.clone(), |it| it.exchanges.truncate(1));
+    log.rounds.jobs.follow(&first, &workload, at(15));
+    log.rounds.jobs.end(0);
+    log.rounds.jobs.follow(&log.traffic, &workload, at(9_000));
+    let played = Played {
+        job: Some(0),
+        item: log.rounds.jobs.all[0].item.clone(),
+        began: at(10),
+        healed: Some(at(10)),
+        ended: at(1_000 * seconds),
+        probed: vec![0, 1],
+        needs_each: true,
+        ..Played::default()
+    };
+    log.rounds.played.push(played.clone());
+    let round =
+        Round::new(HOLDER_KILLED, EVERYDAY, Phase::Coming, 0, &workload.kinds[0].steps[0].id);
+    let has_met = played.has_met(&round, &log.rounds.jobs, &workload);
+    (
+        probed(
+            &settings(),
+            &log,
+            &Rounds { list: vec![round], workload, ..Rounds::default() },
+            &played,
+        ),
+        has_met,
+    )
+}
+
+#[test]
+fn only_work_on_the_same_item_by_both_copies_passes_the_probe() {
+    assert_eq!(after_crash("2 misses 7, 2 sells 7, 1 sells 7", 9).0, Probed::Recovered);
+    for (later, who) in [
+        ("2 misses 7, 2 sells 8, 1 sells 8", "no job did"),
+        ("1 sells 7, 2 misses 7", "no job of copy 2 did"),
+    ] {
+        assert!(
+            matches!(after_crash(later, 601).0, Probed::Stuck(_, why) if why.starts_with(who)),
+            "{later}"
+        );
+        assert_eq!(after_crash(later, 599).0, Probed::Unknown, "a lease may still end");
+    }
+}
+
+#[test]
+fn a_round_counts_only_if_another_copy_has_come_for_its_item() {
+    assert_eq!(
+        ["2 misses 7", "2 sells 8", "1 sells 7"].map(|it| after_crash(it, 9).1),
+        [true, false, false]
+    );
+}

@@ -1,0 +1,248 @@
+//! Makes a list of attempts in as few runs as it can.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use fencepost_search::table::PAUSE;
+use fencepost_world::judge::Level;
+
+use super::near_misses;
+use super::progress::Progress;
+use super::results::{CaseResults, FaultResult, doubt_of};
+use super::runner::{Judged, RunError, Runner, run_unless_stopped};
+use crate::checkers::VERIFY;
+use crate::log::{Log, NearMiss};
+use crate::plan::{Arrival, Attempt, Baseline, Faults, Plan, Series};
+use crate::time::TICK;
+
+/// The stock of a run with many attempts.
+const LARGE_STOCK: u64 = 1_000_000;
+
+/// A list of attempts ends after so many from which the copies have not recovered. Each costs a whole run.
+const MOST_UNSETTLED: usize = 3;
+
+/// So many attempts of a list are repeated with [`Arrival::AtRisk`]. Each starts a process.
+const MOST_AT_RISK: usize = 6;
+
+/// A list gets so many attempts with a stall.
+const MOST_STALLS: usize = 24;
+
+/// How a run differs from the one without faults.
+#[derive(Clone, Copy)]
+struct Setup {
+    stock: u64,
+    times_rivals: bool,
+    shift: usize,
+}
+
+pub struct Runs<'r> {
+    pub runner: &'r dyn Runner,
+    /// The plan of the run without faults, and what that run has shown.
+    pub first: &'r Plan,
+    pub baseline: &'r Arc<Baseline>,
+    /// Whether the answer has each margin and case. Otherwise one failure is enough, and a report shows its run.
+    pub is_whole: bool,
+    /// Whether the user's limits allow a stall.
+    pub may_stall: bool,
+    pub progress: &'r Progress,
+    pub part: CaseResults,
+}
+
+impl Runs<'_> {
+    /// Makes the attempts, or as many as the answer needs.
+    pub fn make(&mut self, mut left: Vec<Attempt>) -> Result<(), RunError> {
+        let all = left.clone();
+        let is_known = |it: &Attempt| self.part.tried.iter().any(|tried| tried.attempt == *it);
+        left.retain(|it| self.is_whole || !is_known(it));
+        let (usual, before, baseline) = (self.first.stock, self.part.tried.len(), self.baseline);
+        let may_restock = baseline.uses_shop && !self.runner.settings().has_verify;
+        let mut setup = Setup {
+            stock: if may_restock { usual.max(LARGE_STOCK) } else { usual },
+            // A rival that is stopped for long would lose its session.
+            times_rivals: baseline.has_rare_rivals() && !baseline.may_have_sessions(),
+            shift: 0,
+        };
+        let (mut repeated, mut stalls) = (Vec::new(), 0);
+        while !left.is_empty() && !self.runner.is_stopped() && !self.is_decided(before) {
+            self.runner.tell(&self.progress.status(self.part.name));
+            let Some(run) = self.run_to_loss(&left, setup)? else { break };
+            if setup.times_rivals && self.fails_by_timing(&run, setup)? {
+                setup.times_rivals = false;
+                continue;
+            }
+            if run.log.made.is_empty() {
+                if self.relax(&mut setup, &mut left, run.findings.has_failed) {
+                    continue;
+                }
+                self.part.tried.push(FaultResult::unmade(left.swap_remove(0), run, baseline));
+                break;
+            }
+            let sharper = self.with_rival_at_risk(&run.log);
+            let room = if self.may_stall { MOST_STALLS - stalls } else { 0 };
+            let stalled = Vec::from_iter(near_misses::stalled(&run.log.made).take(room));
+            stalls += stalled.len();
+            let (done, mut places) = (self.take(run), 0..);
+            let made = left.extract_if(.., |_| places.next().is_some_and(|it| done.contains(&it)));
+            self.progress.finish(&Vec::from_iter(made));
+            left.splice(..0, stalled);
+            for attempt in sharper {
+                if repeated.len() < MOST_AT_RISK && !repeated.contains(&attempt) {
+                    repeated.push(attempt.clone());
+                    left.insert(0, attempt);
+                }
+            }
+        }
+        if !self.runner.is_stopped() {
+            self.progress.finish(&all);
+            self.runner.tell(&self.progress.status(self.part.name));
+        }
+        Ok(())
+    }
+
+    /// Whether the stops of the rivals have broken the program by themselves. They are longer than the user's faults.
+    fn fails_by_timing(&mut self, run: &Judged, setup: Setup) -> Result<bool, RunError> {
+        if !run.findings.has_failed {
+            return Ok(false);
+        }
+        let harmless =
+            run.log.made.iter().map(|it| Attempt::new(&PAUSE, Some(TICK), &it.attempt.moment));
+        let control = self.run(&Vec::from_iter(harmless), None, setup)?;
+        Ok(control.is_some_and(|it| it.findings.rank() >= run.findings.rank()))
+    }
+
+    /// No moment has come in a run. Changes the next one, and returns whether that is worth a try.
+    fn relax(&self, setup: &mut Setup, left: &mut [Attempt], has_failed: bool) -> bool {
+        if setup.times_rivals {
+            // The remaining moments need a rival that is awake.
+            setup.times_rivals = false;
+        } else if setup.shift + 1 < self.baseline.facts.shard.len()
+            && left.iter().any(|it| it.needs_copy_at_follower(self.baseline))
+        {
+            setup.shift += 1;
+        } else if has_failed || setup.stock == self.first.stock {
+            return false;
+        } else if left.iter().any(|it| it.moment != it.moment.at_first_step()) {
+            // The remaining moments may need a lock that is free, as it is at the start.
+            left.iter_mut().for_each(|it| it.moment = it.moment.at_first_step());
+        } else {
+            // The remaining moments come only when few pieces are left.
+            setup.stock = self.first.stock;
+        }
+        true
+    }
+
+    /// Returns the near misses again, each with a rival that comes at the worst time.
+    fn with_rival_at_risk(&self, log: &Log) -> Vec<Attempt> {
+        // The session of a killed rival would keep the lock from the new one.
+        let missed = log.made.iter().filter(|it| {
+            !self.baseline.may_have_sessions()
+                && it.aftermath.near_miss.is_some_and(NearMiss::needs_rival)
+                && it.attempt.new_rival != Some(Arrival::AtRisk)
+        });
+        missed
+            .map(|it| Attempt { new_rival: Some(Arrival::AtRisk), ..it.attempt.clone() })
+            .collect()
+    }
+
+    /// Makes one attempt in a run of its own, with the user's stock. The result is no part of the answer.
+    pub fn alone(&mut self, attempt: Attempt) -> Result<Option<FaultResult>, RunError> {
+        let (before, stock) = (self.part.tried.len(), self.first.stock);
+        let run = self.run(&[attempt], None, Setup { stock, times_rivals: false, shift: 0 })?;
+        run.map(|it| self.take(it));
+        Ok(self.part.tried.drain(before..).rev().max_by_key(FaultResult::level))
+    }
+
+    fn is_decided(&self, since: usize) -> bool {
+        match self.is_whole {
+            true => is_decided(&self.part.tried[since..], Level::LosesData),
+            false => is_decided(&self.part.tried, Level::GetsStuck),
+        }
+    }
+
+    fn run(
+        &mut self,
+        attempts: &[Attempt],
+        most: Option<usize>,
+        setup: Setup,
+    ) -> Result<Option<Judged>, RunError> {
+        let series = Series {
+            baseline: self.baseline.clone(),
+            attempts: attempts.to_vec(),
+            most,
+            times_rivals: setup.times_rivals,
+            shift: setup.shift,
+            ends_at_loss: self.is_whole,
+        };
+        self.part.runs += 1;
+        run_unless_stopped(
+            self.runner,
+            &Plan { stock: setup.stock, ..self.first.with(Faults::AtMoments(series)) },
+        )
+    }
+
+    /// `--verify` judges only the end of a run. If it fails, this returns the shortest beginning of the run after which
+    /// it fails, so that the last attempt has lost the data.
+    fn run_to_loss(
+        &mut self,
+        attempts: &[Attempt],
+        setup: Setup,
+    ) -> Result<Option<Judged>, RunError> {
+        let has_lost = |run: &Judged| run.findings.verdict.first(VERIFY).is_some();
+        let Some(mut run) = self.run(attempts, None, setup)? else { return Ok(None) };
+        if has_lost(&run) && run.log.made.len() > 1 && !self.is_whole {
+            self.runner.announce("`--verify` has failed; looking for the fault");
+        }
+        let (mut passes, mut fails) = (0, run.log.made.len());
+        while has_lost(&run)
+            && fails > passes + 1
+            && !run.log.made.last().is_some_and(|it| it.aftermath.has_overlap)
+        {
+            let middle = usize::midpoint(passes, fails);
+            let Some(shorter) = self.run(attempts, Some(middle), setup)? else { break };
+            if has_lost(&shorter) { (run, fails) = (shorter, middle) } else { passes = middle }
+        }
+        Ok(Some(run))
+    }
+
+    /// Keeps the results of a run. Returns the places of the attempts that need no further run.
+    fn take(&mut self, run: Judged) -> BTreeSet<usize> {
+        let (run, mut done, settings) = (Arc::new(run), BTreeSet::new(), self.runner.settings());
+        if self.part.misuses.is_empty() {
+            self.part.misuses.clone_from(&run.findings.misuses);
+        }
+        let all = &run.log.made;
+        for (place, made) in all.iter().enumerate() {
+            let (mut tried, near_miss) =
+                (FaultResult::of(&run, place, settings), made.aftermath.near_miss);
+            let is_repeated = all[place + 1..].iter().any(|it| it.entry == made.entry);
+            // The pairs use up the work. The single race at their statement shows whether the copies go on.
+            let is_unsettled = !made.aftermath.is_settled && made.attempt.pairs.is_none();
+            let is_open = tried.kinds.is_empty() && (near_miss.is_some() || is_unsettled);
+            // The first attempt of a run has all the work, and rivals that have started together.
+            let is_first = all[0].entry == made.entry;
+            let is_spent =
+                made.aftermath.is_settled && near_miss.is_some_and(|it| it != NearMiss::Unrivalled);
+            let may_clear = is_open && !near_miss.is_some_and(|it| it.is_lasting(self.baseline));
+            if may_clear && (is_repeated || done.contains(&made.entry) || !is_first && !is_spent) {
+                continue;
+            }
+            done.insert(made.entry);
+            tried.doubt = is_open.then(|| doubt_of(made, settings, &run.log)).flatten();
+            tried.run = (!self.is_whole && !tried.kinds.is_empty()).then(|| run.clone());
+            let has_lost = tried.has_lost_data();
+            self.part.tried.extend((made.has_target() || !tried.kinds.is_empty()).then_some(tried));
+            // The program may stay broken, and the later faults would get the blame.
+            if has_lost {
+                break;
+            }
+        }
+        done
+    }
+}
+
+/// Whether a list of attempts ends with these results. A failure of the level `enough` ends it.
+pub fn is_decided(tried: &[FaultResult], enough: Level) -> bool {
+    let unsettled = tried.iter().filter(|it| it.blocked.1 && (it.doubt.is_some() || it.has_failed));
+    tried.iter().any(|it| it.level() >= enough && it.has_failed)
+        || unsettled.count() >= MOST_UNSETTLED
+}

@@ -1,0 +1,330 @@
+//! Tries the faults of `check` on a real program: each row of its table, at each kind of the program's messages.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use fencepost_product::{Group, Row, Sizes};
+use fencepost_search::table::{self, ALL_LIMITS, CUT, EVERYDAY, LATE_WRITE, PAUSE};
+use fencepost_search::{Goal, Limits, State, is_of_clock};
+use fencepost_world::judge::Level;
+
+use super::progress::Progress;
+use super::results::{CaseResults, FaultResult};
+use super::runner::{Judged, RunError, Runner, each};
+use super::runs::{Runs, is_decided};
+use super::sweep::Shared;
+use super::{ahead, cases, measure, races, sizes};
+use crate::checkers::{Doubt, doubt};
+use crate::log::End;
+use crate::plan::{Attempt, Baseline};
+use crate::time::Time;
+
+/// A list of attempts that add faults up, with its results.
+type Sums = (Vec<Attempt>, CaseResults);
+
+/// The results of a search.
+pub struct Search<'s> {
+    pub runner: &'s dyn Runner,
+    /// The run without faults.
+    pub first: &'s Judged,
+    pub baseline: Arc<Baseline>,
+    pub limits: Limits,
+    /// See [`Runs::is_whole`].
+    pub is_whole: bool,
+    pub parts: Vec<CaseResults>,
+    /// The margins and cases that the user has kept it from finishing.
+    pub left: Vec<&'static str>,
+    /// Why no fault was tried.
+    pub obstacle: Option<Doubt>,
+    pub progress: Progress,
+    /// How many of the results are those of rounds.
+    pub rounds: usize,
+}
+
+impl<'s> Search<'s> {
+    pub fn new(runner: &'s dyn Runner, first: &'s Judged, limits: Limits, is_whole: bool) -> Self {
+        let mut baseline = measure::baseline(runner.settings(), &first.log);
+        // A rival that is late for its tick has had a pause, which the limits may rule out.
+        baseline.is_scheduled = !is_whole
+            && limits.sizes.pause.is_some_and(|it| it < baseline.facts.round)
+            && measure::is_scheduled(&first.log.steps, runner.settings().copies.len());
+        let baseline = Arc::new(baseline);
+        let obstacle = obstacle(first, &baseline);
+        Self {
+            runner,
+            first,
+            baseline,
+            limits,
+            is_whole,
+            parts: Vec::new(),
+            left: Vec::new(),
+            obstacle,
+            progress: Progress::default(),
+            rounds: 0,
+        }
+    }
+
+    /// Tries the faults within the limits. If `only` has names, it tries only these margins and cases.
+    pub fn run(&mut self, only: &[String]) -> Result<(), RunError> {
+        // A program that fails without a fault would fail under every fault, and no fault would be the cause.
+        if self.obstacle.is_some() || self.first.findings.has_failed {
+            return Ok(());
+        }
+        if self.needs_lease() {
+            self.measure_lease()?;
+        }
+        let mut rows = self.limits.rows(&self.baseline.facts);
+        rows.retain(|row| {
+            can_try(row) && (only.is_empty() || only.iter().any(|it| it == row.name))
+        });
+        let by_name: Vec<&[Row]> = rows.chunk_by(|one, next| one.name == next.name).collect();
+        let planned = by_name.iter().map(|rows| (rows[0].name, self.shared().planned(rows)));
+        self.progress =
+            Progress::new(planned.chain([(ALL_LIMITS.name, self.sums(&by_name, |_| true))]));
+        let mut sums = None;
+        if self.is_whole {
+            let shared = self.shared();
+            self.parts = each(self.runner, by_name.len(), |runner, task| {
+                shared.sweep(runner, by_name[task], Vec::new())
+            })?;
+        } else {
+            let early;
+            (early, sums) = self.everyday(&by_name)?;
+            self.sweep_after(early, &by_name)?;
+        }
+        self.add_sums(&by_name, sums)?;
+        self.progress.finish_part(ALL_LIMITS.name);
+        Ok(())
+    }
+
+    /// Adds the results of rounds, each to the part of its fault.
+    pub fn add_rounds(&mut self, parts: Vec<CaseResults>, runs: u64) {
+        for part in parts {
+            self.rounds += part.tried.len();
+            match self.parts.iter_mut().find(|it| it.name == part.name) {
+                Some(known) => known.append(part),
+                None => self.parts.push(part),
+            }
+        }
+        self.parts.iter_mut().take(1).for_each(|it| it.runs += runs);
+    }
+
+    /// Lets two copies send each write together, for all orders of a run.
+    pub fn race_writes(&mut self) -> Result<(), RunError> {
+        let (mut runs, size) = (
+            self.runs(LATE_WRITE.name),
+            self.limits.of(LATE_WRITE.name).unwrap_or(EVERYDAY).min(EVERYDAY),
+        );
+        let all = races::attempts(&LATE_WRITE, size, &self.baseline).into_iter();
+        runs.make(all.filter(|it| it.pairs.is_some() && !size.is_zero()).collect())?;
+        let part = runs.part;
+        self.parts.push(part);
+        Ok(())
+    }
+
+    fn shared(&self) -> Shared<'_> {
+        Shared {
+            first: &self.first.log.plan,
+            baseline: &self.baseline,
+            limits: &self.limits,
+            is_whole: self.is_whole,
+            progress: &self.progress,
+        }
+    }
+
+    /// Tries each margin and case whose group has not lost data yet. `early` has the results of the group `everyday`.
+    fn sweep_after(&mut self, mut early: CaseResults, by_name: &[&[Row]]) -> Result<(), RunError> {
+        let has_lost = early.tried.iter().any(FaultResult::has_lost_data);
+        let known = Vec::from_iter(by_name.iter().map(|rows| {
+            Vec::from_iter(early.tried.extract_if(.., |it| it.attempt.row.name == rows[0].name))
+        }));
+        let (shared, count) = (self.shared(), if has_lost { 0 } else { by_name.len() });
+        let sweep = |runner: &dyn Runner, task: usize| {
+            Ok((shared.sweep(runner, by_name[task], known[task].clone())?, runner.is_stopped()))
+        };
+        let rules_out = |(part, _): &(CaseResults, bool), task: usize| {
+            let groups = [Group::Everyday, by_name[task][0].group];
+            within(shared.limits, part).any(|it| it.has_lost_data() && groups.contains(&it.group()))
+        };
+        let mut swept = ahead::in_order(self.runner, count, sweep, rules_out)?.into_iter();
+        for (rows, tried) in by_name.iter().zip(known) {
+            let unswept = || {
+                (
+                    CaseResults { name: rows[0].name, tried, ..CaseResults::default() },
+                    self.runner.is_stopped(),
+                )
+            };
+            let (part, is_left) = swept.next().flatten().unwrap_or_else(unswept);
+            self.progress.finish_part(part.name);
+            self.left.extend(is_left.then_some(part.name));
+            self.parts.push(part);
+        }
+        self.parts.push(early);
+        Ok(())
+    }
+
+    pub fn runs(&self, name: &'static str) -> Runs<'_> {
+        self.shared().runs(self.runner, name)
+    }
+
+    /// A real server does not show its lease, and outages, wrong clocks and long cuts depend on it.
+    fn needs_lease(&self) -> bool {
+        let needs_lease = |row: &Row| {
+            matches!(row.sizes, Sizes::Between(..) | Sizes::Each(_)) && row.group == Group::Outages
+                || (is_of_clock(row.act) || *row == CUT)
+                    && self.limits.of(row.name).is_none_or(|it| it > EVERYDAY)
+        };
+        self.limits.rows(&self.baseline.facts).iter().any(needs_lease)
+    }
+
+    /// A pause shows the lease on a real server.
+    pub fn measure_lease(&mut self) -> Result<(), RunError> {
+        let baseline = &self.baseline;
+        if !baseline.locks_on_real_server() {
+            return Ok(());
+        }
+        let mut runs = self.runs(PAUSE.name);
+        let pauses = sizes::until_rival(&PAUSE, sizes::reach(&PAUSE, baseline), baseline);
+        let of_holder = pauses.into_iter().min_by_key(|it| {
+            (it.moment.kind.state != State::Holding, !it.moment.kind.request.is_order())
+        });
+        runs.make(Vec::from_iter(of_holder))?;
+        if let Some(pause) = runs.part.least(Goal::TwoHolders).map(|it| it.size) {
+            self.baseline =
+                Arc::new(Baseline::clone(baseline).with_lease(pause + baseline.silence));
+        }
+        Ok(())
+    }
+
+    /// Makes the attempts of the group `everyday` together, which saves runs. The pauses outside of a hold come
+    /// first. If one of them loses data, any other fault may do so by chance, and would explain less.
+    ///
+    /// Without outages, each case mostly holds. So a spare core makes the sums that are then due.
+    fn everyday(&self, by_name: &[&[Row]]) -> Result<(CaseResults, Option<Sums>), RunError> {
+        let attempts =
+            |rows: &&[Row]| match (rows[0].group, self.limits.of(rows[0].name).unwrap_or(EVERYDAY))
+            {
+                (Group::Outages, _) | (_, Duration::ZERO) => Vec::new(),
+                (Group::Everyday, _) => cases::attempts(rows, &self.limits, &self.baseline),
+                (Group::LongDelays, limit) => {
+                    sizes::everywhere(rows, limit.min(EVERYDAY), &self.baseline)
+                }
+            };
+        let (pauses, others) = by_name.iter().flat_map(attempts).partition(|it| {
+            it.row == PAUSE
+                && (self.baseline.is_outside_hold(&it.moment) || it.moment.is_unlocked_statement())
+        });
+        let has_outages = by_name.iter().any(|rows| rows[0].group == Group::Outages);
+        let sums = if has_outages { Vec::new() } else { self.sums(by_name, |_| true) };
+        let name = Group::Everyday.as_str();
+        let (lists, shared) =
+            ([(name, pauses), (name, others), (ALL_LIMITS.name, sums)], self.shared());
+        let make = |runner: &dyn Runner, task: usize| {
+            let mut runs = shared.runs(runner, lists[task].0);
+            runs.make(lists[task].1.clone()).map(|()| runs.part)
+        };
+        let rules_out = |part: &CaseResults, _| is_decided(&part.tried, Level::GetsStuck);
+        let mut parts = ahead::in_order(self.runner, lists.len(), make, rules_out)?;
+        let ([.., (_, sums)], mut early) = (lists, CaseResults { name, ..CaseResults::default() });
+        let sums = parts.pop().flatten().map(|part| (sums, part));
+        parts.into_iter().flatten().for_each(|it| early.append(it));
+        Ok((early, sums))
+    }
+
+    /// Whether no further fault of a group can change the answer.
+    pub fn is_decided(&self, group: Group) -> bool {
+        !self.is_whole && self.within().any(|it| it.group() == group && it.has_lost_data())
+    }
+
+    /// Returns the attempts that add faults up. A case comes again if it `is_harmless` alone.
+    fn sums(&self, by_name: &[&[Row]], is_harmless: impl Fn(&str) -> bool) -> Vec<Attempt> {
+        if self.limits.never.contains(ALL_LIMITS.name) {
+            return Vec::new();
+        }
+        let mut attempts = cases::sums(&self.limits, Duration::MAX, &self.baseline);
+        for rows in
+            by_name.iter().filter(|it| !table::has_margin(&it[0]) && is_harmless(it[0].name))
+        {
+            attempts.extend(cases::with_slow_holder(rows, &self.limits, &self.baseline));
+        }
+        attempts
+    }
+
+    fn add_sums(&mut self, by_name: &[&[Row]], made: Option<Sums>) -> Result<(), RunError> {
+        if self.limits.never.contains(ALL_LIMITS.name) || self.is_decided(Group::Everyday) {
+            return Ok(());
+        }
+        let attempts = self.sums(by_name, |name| {
+            let own = self.within().filter(|it| it.attempt.row.name == name);
+            own.map(FaultResult::level).max().is_some_and(|alone| alone < Level::GetsStuck)
+        });
+        let mut runs = self.runs(ALL_LIMITS.name);
+        match made.filter(|it| it.0 == attempts) {
+            Some((_, part)) => runs.part = part,
+            None => runs.make(attempts)?,
+        }
+        let mut part = runs.part;
+        if part.tried.iter().any(|it| it.group() == Group::LongDelays && !it.kinds.is_empty()) {
+            let mut small = self.runs(ALL_LIMITS.name);
+            small.make(cases::sums(&self.limits, EVERYDAY, &self.baseline))?;
+            part.append(small.part);
+        }
+        self.parts.push(part);
+        Ok(())
+    }
+
+    /// Returns the results of a part within the user's limits.
+    pub fn within_of<'p>(
+        &self,
+        part: &'p CaseResults,
+    ) -> impl Iterator<Item = &'p FaultResult> + use<'p> {
+        within(&self.limits, part)
+    }
+
+    pub fn within(&self) -> impl Iterator<Item = &FaultResult> {
+        self.parts.iter().flat_map(|part| self.within_of(part))
+    }
+}
+
+fn within<'p>(
+    limits: &Limits,
+    part: &'p CaseResults,
+) -> impl Iterator<Item = &'p FaultResult> + use<'p> {
+    let limit = limits.of(part.name).unwrap_or(Duration::MAX);
+    part.tried.iter().filter(move |it| it.size <= limit)
+}
+
+/// Such a row needs clients that only a scenario has.
+pub const fn can_try(row: &Row) -> bool {
+    row.settings.is_empty()
+}
+
+fn obstacle(Judged { log, findings }: &Judged, baseline: &Baseline) -> Option<Doubt> {
+    let real = (log.span.time == Time::Real).then(|| {
+        doubt(
+            "The faults at the program's messages need virtual time.",
+            "Run the database inside the run, as with `--with postgres`, or name faults with `--faults`.",
+        )
+    });
+    let has_ended =
+        log.span.end == End::AllEnded && log.steps.last().is_some_and(|it| it.grants < 2);
+    let once = has_ended.then(|| {
+        doubt(
+            "Only one copy got the lock. The others ended, so no rival could come during a fault.",
+            "Run the job in a loop under test.",
+        )
+    });
+    let unread = (log.plan.reading.infers_jobs && baseline.writes.is_none()).then(|| {
+        doubt(
+            "fencepost saw neither a lock nor a write. It reads SQL and HTTP/1 without TLS.",
+            "Print `fencepost: acquired` and `fencepost: released`, and let `--setup` leave work to do.",
+        )
+    });
+    findings
+        .doubts
+        .first()
+        .cloned()
+        .or(real)
+        .or(unread)
+        .or(once.filter(|_| !baseline.facts.is_role))
+}

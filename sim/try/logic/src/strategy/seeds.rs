@@ -1,0 +1,79 @@
+//! Runs one plan under many seeds, and shrinks the first failure.
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+use std::sync::Arc;
+use std::time::Duration;
+
+use fencepost_world::judge::{Level, ViolationKind};
+
+use super::runner::{self, Judged, RunError, Runner, each};
+use super::shrink::shrink;
+use crate::checkers::Doubt;
+use crate::log::End;
+use crate::plan::Plan;
+use crate::time::Time;
+
+/// The part of a run that a hunt keeps.
+pub struct Seed {
+    pub seed: u64,
+    pub kinds: BTreeSet<ViolationKind>,
+    pub has_failed: bool,
+    pub doubts: Vec<Doubt>,
+    pub warnings: Vec<String>,
+    pub time: (Time, Option<String>),
+    pub length: Duration,
+}
+
+impl Seed {
+    /// `None` for a run that the user has broken off.
+    fn of(Judged { log, findings }: &Judged) -> Option<Self> {
+        (log.span.end != End::Interrupted).then(|| Self {
+            seed: log.plan.seed,
+            kinds: findings.verdict.kinds(),
+            has_failed: findings.has_failed,
+            doubts: findings.doubts.clone(),
+            warnings: findings.warnings.clone(),
+            time: (log.span.time, log.host.time_reason.clone()),
+            length: log.length(),
+        })
+    }
+}
+
+pub struct Seeds {
+    pub all: Vec<Seed>,
+    /// The first seed that fails, with only the faults that it needs.
+    pub failure: Option<Arc<Judged>>,
+}
+
+/// `first` is the run of `plan` with the first seed.
+pub fn seeds(
+    runner: &dyn Runner,
+    plan: &Plan,
+    first: Arc<Judged>,
+    seeds: &Range<u64>,
+) -> Result<Seeds, RunError> {
+    let (count, plan) = (
+        seeds.end - seeds.start,
+        &Plan { reading: first.log.plan.reading.clone(), ..plan.clone() },
+    );
+    let first_failure = std::sync::Mutex::new(first.findings.has_failed.then(|| first.clone()));
+    let failure = || first_failure.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
+    let others = each(runner, usize::try_from(count - 1).unwrap_or(usize::MAX), |runner, task| {
+        runner.tell(&format!("seed {} of {count}", task + 2));
+        let run =
+            runner::run(runner, &Plan { seed: seeds.start + 1 + task as u64, ..plan.clone() })?;
+        let (summary, mut failure) = (Seed::of(&run), failure());
+        let is_first = failure.as_ref().is_none_or(|it| it.log.plan.seed > run.log.plan.seed);
+        if summary.as_ref().is_some_and(|it| it.has_failed) && is_first {
+            *failure = Some(Arc::new(run));
+        }
+        Ok(summary)
+    })?;
+    let failure = failure().take().map(|run| {
+        let level: Level = run.findings.rank().1;
+        shrink(runner, run, level, &[], 0)
+    });
+    let all = [Seed::of(&first)].into_iter().chain(others).flatten().collect();
+    Ok(Seeds { all, failure: failure.transpose()? })
+}

@@ -1,0 +1,190 @@
+//! What the results of a search add up to.
+
+use std::time::Duration;
+
+use fencepost_product::{Act, Group};
+use fencepost_search::table::{self, ALL_LIMITS, NO_FAULT};
+use fencepost_search::words::{about, clause, millis, result};
+use fencepost_world::judge::Level;
+use fencepost_world::words::count;
+
+use super::results::{CaseResults, FaultResult, worst};
+use super::search::{Search, can_try};
+use crate::checkers::{Doubt, doubt, is_data_judged};
+use crate::lease::Expiry;
+use crate::time::seconds;
+
+/// Less CPU time than this takes little from a margin.
+pub const NOTICED: Duration = Duration::from_millis(100);
+
+/// The worst result of a group of faults within the user's limits.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct GroupResult {
+    pub group: Group,
+    pub level: Level,
+    /// The faults that lead to this level, or why the group was not judged.
+    pub cause: Option<String>,
+}
+
+pub fn groups(search: &Search<'_>) -> Vec<GroupResult> {
+    let (without_fault, general) =
+        (Level::of(search.first.findings.verdict.kinds()), general_doubts(search));
+    let report = |group: Group| {
+        let own = search.parts.iter().filter_map(|part| {
+            Some((part, worst(search.within_of(part).filter(|it| it.group() == group))?))
+        });
+        let own: Vec<(&CaseResults, &FaultResult)> = own.collect();
+        let level = own.iter().map(|it| it.1.level()).max();
+        let mut of_worst = own.iter().filter(|it| Some(it.1.level()) == level);
+        let untried = |why: &str| (Level::NotJudged, Some(why.to_owned()));
+        let (level, cause) = match (level, general.first()) {
+            _ if group == Group::Everyday && without_fault > level.unwrap_or(Level::Holds) => (
+                without_fault,
+                Some(format!(
+                    "{} {}",
+                    NO_FAULT.in_words,
+                    result(&Vec::from_iter(search.first.findings.verdict.kinds()))
+                )),
+            ),
+            (Some(level), _) if level > Level::NotJudged => {
+                (level, clause(of_worst.map(|(part, it)| halves(part, it)).collect()))
+            }
+            _ if search.first.findings.has_failed => untried("the program fails without any fault"),
+            (None, _)
+                if search.obstacle.is_none()
+                    && !search.runner.is_stopped()
+                    && !search.is_decided(Group::Everyday) =>
+            {
+                untried("outside of your limits")
+            }
+            _ if search.is_decided(Group::Everyday) => {
+                untried("an everyday fault loses data already")
+            }
+            (_, Some(doubt)) => untried(&doubt.cause),
+            _ => of_worst
+                .find_map(|it| it.1.doubt.as_ref())
+                .map_or((Level::Holds, None), |it| untried(&it.cause)),
+        };
+        GroupResult { group, level, cause }
+    };
+    Group::ALL.map(report).to_vec()
+}
+
+/// Returns why the search could not have shown every failure within the limits.
+pub fn doubts(search: &Search<'_>) -> Vec<Doubt> {
+    let of_parts = search
+        .parts
+        .iter()
+        .filter_map(|part| search.within_of(part).find_map(|it| it.doubt.clone()));
+    let mut all = Vec::from_iter(
+        general_doubts(search).into_iter().chain(unprotected_overlap(search)).chain(of_parts),
+    );
+    all.dedup();
+    all
+}
+
+fn general_doubts(search: &Search<'_>) -> Vec<Doubt> {
+    let untried = search.limits.rows(&search.baseline.facts).into_iter().find(|row| !can_try(row));
+    let untried = untried.map(|row| {
+        doubt(
+            format!("`try` cannot run the case `{}`.", row.name),
+            format!("Ask `fencepost check`, and add `--assume {}=never`.", row.name),
+        )
+    });
+    let left = if search.left.is_empty() {
+        String::new()
+    } else {
+        format!(" It has not finished: {}.", search.left.join(", "))
+    };
+    let stopped = search
+        .runner
+        .is_stopped()
+        .then(|| doubt(format!("The search was broken off.{left}"), "Give it more time."));
+    [stopped, search.obstacle.clone(), untried, close_limits(search)]
+        .into_iter()
+        .flatten()
+        .collect()
+}
+
+/// Whether two holders lose data can depend on a millisecond.
+fn unprotected_overlap(search: &Search<'_>) -> Option<Doubt> {
+    let overlap = worst(search.within()).filter(|it| it.level() == Level::Overlaps)?;
+    let has_loss =
+        search.parts.iter().flat_map(|it| &it.tried).any(|it| it.level() == Level::LosesData);
+    (has_loss || search.baseline.has_unfenced_order).then(|| {
+        let cause = format!(
+            "`{}` gave overlaps and lost no data, but nothing protects the data from them.",
+            overlap.attempt.row.name
+        );
+        doubt(
+            cause,
+            "Check a fencing token in the read and in the write, or do not accept overlaps.",
+        )
+    })
+}
+
+/// In real time, the copy's computing uses up a part of the lease.
+fn close_limits(search: &Search<'_>) -> Option<Doubt> {
+    let (Expiry::After(lease), computed) =
+        (search.baseline.expiry, search.first.log.observations.computed)
+    else {
+        return None;
+    };
+    let sizes = search.limits.sizes;
+    let sizes = [sizes.pause, sizes.cut, sizes.clock, sizes.late_write].into_iter().flatten();
+    let used =
+        if search.limits.never.contains(ALL_LIMITS.name) { sizes.max()? } else { sizes.sum() };
+    let room = lease.checked_sub(search.baseline.hold).unwrap_or(lease / 2).checked_sub(used)?;
+    let is_unbroken = search.within().all(|it| it.kinds.is_empty());
+    (computed >= room.max(NOTICED) && is_unbroken).then(|| {
+        let cause = format!(
+            "The limits leave less of the lease than the {} that a copy computes under the lock.",
+            seconds(computed)
+        );
+        doubt(cause, "Give the program a longer lease.")
+    })
+}
+
+pub fn warnings(search: &Search<'_>) -> Vec<String> {
+    let mut all = search.first.findings.warnings.clone();
+    if search.first.findings.misuses.is_empty() && !search.is_whole {
+        all.extend(search.parts.iter().flat_map(|it| &it.misuses).next().cloned());
+    }
+    if !search.baseline.real_servers.is_empty()
+        && search
+            .within()
+            .any(|it| it.attempt.hits_servers() && it.attempt.row.act == Act::PowerLoss)
+    {
+        all.push("A real server keeps all that it wrote, also after a power loss. `fencepost check` has the loss of its last writes.".to_owned());
+    }
+    if !is_data_judged(&search.first.log, &search.first.findings.verdict) {
+        all.push("Nothing judged the data. Sell the stock at `SHOP_URL`, or check your own database with `--setup` and `--verify`.".to_owned());
+    }
+    all
+}
+
+/// Says how much was tried.
+pub fn extent(search: &Search<'_>) -> String {
+    let faults = search.parts.iter().map(|it| it.tried.len()).sum::<usize>() - search.rounds;
+    let runs = 1 + search.parts.iter().map(|it| it.runs).sum::<u64>();
+    let moments = count(search.baseline.moments.len() as u64, "moment", "moments");
+    let rounds = (search.rounds > 0).then(|| count(search.rounds as u64, "round", "rounds"));
+    let attempts = (faults > 0 || rounds.is_none())
+        .then(|| format!("{} at {moments}", count(faults as u64, "fault", "faults")));
+    format!(
+        "{}, in {}",
+        Vec::from_iter(rounds.into_iter().chain(attempts)).join(" and "),
+        count(runs, "run", "runs")
+    )
+}
+
+/// Returns a fault and its result, as the two halves of a sentence.
+fn halves(part: &CaseResults, tried: &FaultResult) -> (String, &'static str) {
+    let row = if part.name == ALL_LIMITS.name { &ALL_LIMITS } else { &tried.attempt.row };
+    let size = if table::has_margin(row) {
+        format!(" {}", about(millis(tried.size)))
+    } else {
+        String::new()
+    };
+    (format!("{}{size}", row.in_words), result(&Vec::from_iter(tried.kinds.iter().copied())))
+}

@@ -1,0 +1,85 @@
+//! Tries the rows of one margin or case, on any core.
+
+use std::sync::Arc;
+
+use fencepost_product::Row;
+use fencepost_search::Limits;
+use fencepost_search::table::{self, ALL_LIMITS};
+use fencepost_world::judge::Level;
+
+use super::progress::Progress;
+use super::results::{CaseResults, FaultResult};
+use super::runner::{RunError, Runner};
+use super::runs::Runs;
+use super::{cases, margin, near_misses};
+use crate::plan::{Attempt, Baseline, Plan, STALL};
+
+/// What the tasks of one search share. [`Runs`] explains the fields.
+#[derive(Clone, Copy)]
+pub struct Shared<'s> {
+    pub first: &'s Plan,
+    pub baseline: &'s Arc<Baseline>,
+    pub limits: &'s Limits,
+    pub is_whole: bool,
+    pub progress: &'s Progress,
+}
+
+impl<'s> Shared<'s> {
+    pub fn runs(self, runner: &'s dyn Runner, name: &'static str) -> Runs<'s> {
+        let Self { first, baseline, limits, is_whole, progress } = self;
+        // A stall is a pause, and adds to another fault.
+        let may_stall = limits.sizes.pause.is_none_or(|it| it >= STALL)
+            && !limits.never.contains(ALL_LIMITS.name);
+        Runs {
+            runner,
+            first,
+            baseline,
+            is_whole,
+            may_stall,
+            progress,
+            part: CaseResults { name, ..CaseResults::default() },
+        }
+    }
+
+    /// Returns the attempts that [`Self::sweep`] makes unless a result rules them out.
+    pub fn planned(self, rows: &[Row]) -> Vec<Attempt> {
+        match table::has_margin(&rows[0]) {
+            true => {
+                margin::planned(rows, self.limits.of(rows[0].name), self.is_whole, self.baseline)
+            }
+            false => cases::attempts(rows, self.limits, self.baseline),
+        }
+    }
+
+    /// `known` are the results that the rows have already.
+    pub fn sweep(
+        self,
+        runner: &dyn Runner,
+        rows: &[Row],
+        known: Vec<FaultResult>,
+    ) -> Result<CaseResults, RunError> {
+        let mut runs = self.runs(runner, rows[0].name);
+        runs.part.tried = known;
+        if table::has_margin(&rows[0]) {
+            margin::search(&mut runs, rows, self.limits.of(rows[0].name))?;
+            return Ok(runs.part);
+        }
+        runs.make(self.planned(rows))?;
+        // Only one attempt of a run meets its first hold.
+        for attempt in near_misses::in_first_hold(&runs.part.tried, runs.baseline) {
+            if !runs.part.tried.iter().any(FaultResult::has_lost_data) {
+                let lost = runs.alone(attempt)?.filter(FaultResult::has_lost_data);
+                runs.part.tried.extend(lost);
+            }
+        }
+        if runs.is_whole {
+            runs.make(near_misses::attempts(&runs.part.tried, runs.baseline))?;
+        }
+        if runs.part.tried.iter().all(|it| it.level() < Level::GetsStuck) {
+            let mut more = cases::at_new_node(rows, self.limits, self.baseline);
+            more.retain(|it| runs.part.tried.iter().all(|tried| tried.attempt != *it));
+            runs.make(more)?;
+        }
+        Ok(runs.part)
+    }
+}

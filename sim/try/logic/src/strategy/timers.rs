@@ -1,0 +1,92 @@
+//! Decides whether a pass on a real server counts. Its timers can end a lock, and no message shows when they fire.
+
+use std::time::Duration;
+
+use fencepost_product::{Act, Row};
+use fencepost_search::table::{EVERYDAY, PAUSE};
+use fencepost_search::{Sum, is_of_clock};
+
+use super::results::{CaseResults, FaultResult};
+use super::runner::RunError;
+use super::runs::Runs;
+use super::sizes::{grant, until_rival};
+use crate::checkers::doubt;
+use crate::plan::Attempt;
+use crate::time::{TICK, at_tick, size_in_words};
+
+/// The pause beside a clock step has so many lengths, each half of the last one.
+const MOST_PROBES: usize = 3;
+
+/// Any fault may have passed by chance if a pause of the same size breaks the lock.
+pub fn doubt_beyond_real_timeout(
+    runs: &mut Runs<'_>,
+    rows: &[Row],
+    sizes: &[Duration],
+) -> Result<(), RunError> {
+    let (row, baseline) = (&rows[0], &**runs.baseline);
+    let has_passed = runs.part.tried.iter().all(|it| it.kinds.is_empty());
+    if !(has_passed && baseline.locks_on_real_server())
+        || row.act == Act::Pause
+        || is_of_clock(row.act) && ignores_clocks(runs, rows, sizes)?
+    {
+        return Ok(());
+    }
+    let mut least = None;
+    for &size in sizes.iter().rev().filter(|it| **it > EVERYDAY) {
+        if !probe(runs, until_rival(&PAUSE, size, baseline))?.iter().any(|it| it.has_failed) {
+            break;
+        }
+        least = Some(size);
+    }
+    let Some(least) = least else { return Ok(()) };
+    let cause = format!(
+        "A pause of {} breaks the lock, and fencepost cannot aim `{}` at the timers of a real server.",
+        size_in_words(least),
+        row.name
+    );
+    // Half of a lease may be gone when a fault begins.
+    let least = baseline.real_lease.map_or(least, |it| least.min(it / 2));
+    for tried in runs.part.tried.iter_mut().filter(|it| it.size >= least) {
+        tried.doubt = Some(doubt(
+            cause.clone(),
+            "Ask `fencepost check`, or give the lock a longer time-out.",
+        ));
+    }
+    Ok(())
+}
+
+/// Whether the lock survives the largest step of each clock, although its holder then uses up most of the lease.
+/// Each timer that watches the lease fires during that time.
+fn ignores_clocks(runs: &mut Runs<'_>, rows: &[Row], sizes: &[Duration]) -> Result<bool, RunError> {
+    let baseline = &**runs.baseline;
+    let (Some(lease), Some(&size)) = (baseline.real_lease, sizes.last()) else { return Ok(false) };
+    let has_passed = |tried: &[FaultResult]| {
+        !tried.is_empty() && tried.iter().all(|it| it.kinds.is_empty() && it.doubt.is_none())
+    };
+    let slowed = |row: &Row, size, pause| {
+        let slow = Sum { pause: at_tick(pause), ..Sum::default() };
+        Some(Attempt { slow, ..Attempt::new(row, Some(size), grant(row, baseline)?) })
+    };
+    let mut pause = lease.saturating_sub(baseline.silence) * 3 / 4;
+    for _ in 0..MOST_PROBES {
+        if has_passed(&probe(runs, rows.iter().filter_map(|it| slowed(it, size, pause)).collect())?)
+        {
+            return Ok(true);
+        }
+        // A server may grant more than it promises, so the measured lease can be too long. The pause then fails alone.
+        if has_passed(&probe(runs, Vec::from_iter(slowed(&rows[0], TICK, pause)))?) {
+            break;
+        }
+        pause /= 2;
+    }
+    Ok(false)
+}
+
+/// Makes attempts whose faults are not the user's, so their results are no part of the answer.
+fn probe(runs: &mut Runs<'_>, attempts: Vec<Attempt>) -> Result<Vec<FaultResult>, RunError> {
+    let part = CaseResults { name: runs.part.name, ..CaseResults::default() };
+    let mut own = Runs { part, is_whole: false, ..*runs };
+    own.make(attempts)?;
+    runs.part.runs += own.part.runs;
+    Ok(own.part.tried)
+}

@@ -1,0 +1,330 @@
+//! The answer of a plain `try` and of `try --assume`: the level of each group, and the smallest run that shows the worst one.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use fencepost_product::Group;
+use fencepost_search::table::{self, ALL_LIMITS, EVERYDAY, PAUSE};
+use fencepost_search::words::result;
+use fencepost_search::{Limits, Sum};
+use fencepost_world::judge::Level;
+
+use super::answer::Answer;
+use super::gate::play_rounds;
+use super::results::{CaseResults, FaultResult, worst};
+use super::rounds::Wanted;
+use super::runner::{self, Judged, RunError, Runner};
+use super::search::Search;
+use super::shrink::{shrink, with_least_stock};
+use super::sizes;
+use super::summary::{self, GroupResult};
+use crate::checkers::{Evidence, SOLD_OUT, check, doubt};
+use crate::lease::{Expiry, LONGEST_LEASE};
+use crate::log::Log;
+use crate::plan::{Attempt, Faults, Named, Plan, Series, Until};
+use crate::time::Time;
+
+/// A failure is shown with this size if that is enough.
+const SMALL: Duration = Duration::from_millis(300);
+
+/// So many failures of one run are tried alone. A program with a race can fail in an attempt that is not the cause.
+const MOST_SUSPECTS: usize = 4;
+
+/// A leader that sells once a second needs this stock for the longest lease.
+const MOST_STOCK: u64 = 1_000;
+
+/// The faults that a search tries within its limits.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Scope {
+    /// Each fault alone.
+    Plain,
+    /// Each fault, and their sums.
+    All,
+    Cases(Vec<&'static str>),
+}
+
+/// Returns the names of the cases that a program can meet.
+pub fn case_names() -> Vec<&'static str> {
+    let mut names: Vec<&str> = table::ROWS
+        .iter()
+        .chain(&table::ONLY_BY_NAME)
+        .filter(|row| !table::has_margin(row))
+        .map(|row| row.name)
+        .collect();
+    names.dedup();
+    names
+}
+
+impl Scope {
+    fn narrow(&self, mut limits: Limits) -> Limits {
+        if let Self::Cases(names) = self {
+            limits.never.extend(table::ROWS.iter().map(|row| row.name));
+            // The limits rule out a case together with the one that is a part of it.
+            let has_kill = names.contains(&table::KILLED_LATE_WRITE.name);
+            limits.never.retain(|name| {
+                !(names.contains(name) || has_kill && *name == table::HOLDER_KILLED.name)
+            });
+        }
+        limits.never.extend((*self != Self::All).then_some(ALL_LIMITS.name));
+        limits
+    }
+}
+
+/// Returns the run that shows the worst result, with the results of the others. `first` is a run without faults.
+/// The faults of `then` follow the search.
+pub fn verdict(
+    runner: &dyn Runner,
+    first: &Arc<Judged>,
+    (scope, limits): (&Scope, Limits),
+    then: &Plan,
+) -> Result<Answer, RunError> {
+    let (limits, cases) =
+        (scope.narrow(limits), if let Scope::Cases(names) = scope { &names[..] } else { &[] });
+    let after = play_rounds(runner, first, &limits, cases, then.named())?;
+    let first = &after.first;
+    let mut search = Search::new(runner, first, after.left.clone().unwrap_or(limits), false);
+    match after.left.is_some()
+        && (*scope == Scope::All || !search.limits.rows(&search.baseline.facts).is_empty())
+    {
+        true => search.run(&[])?,
+        false => {
+            search.obstacle = first.findings.doubts.first().filter(|_| !after.is_complete).cloned()
+        }
+    }
+    if after.needs_races {
+        search.race_writes()?;
+    }
+    search.obstacle = search.obstacle.or(after.obstacle);
+    // A named fault lasts for as long as a rival needs.
+    if after.is_complete && *scope != Scope::All {
+        search.limits.sizes = Default::default();
+    }
+    search.add_rounds(after.parts, after.runs);
+    let is_left = |it: &Named| !after.is_complete || Wanted::of_named(&[*it]).rows.is_empty();
+    let then = &then.with(Faults::InHolds(then.named().iter().copied().filter(is_left).collect()));
+    let (mut groups, mut doubts) = (summary::groups(&search), summary::doubts(&search));
+    // The runs that a report could show, from the least fault to the largest.
+    let mut shown = vec![Answer::of(first.clone(), runner.settings())];
+    for group in Group::ALL {
+        shown
+            .extend(smallest(&search, search.within().filter(|it| it.group() == group).collect())?);
+    }
+    if !then.named().is_empty()
+        && first.findings.rank() != (true, Level::LosesData)
+        && !runner.is_stopped()
+    {
+        let long = long_faults(&search, first, then, *scope == Scope::Plain)?;
+        // In real time, a plain `try` stands on these faults alone. The group `everyday` says so.
+        if *scope == Scope::Plain && first.log.span.time == Time::Real {
+            doubts.clear();
+        }
+        doubts.retain(|it| !long.doubts.contains(it));
+        doubts.splice(0..0, long.doubts.clone());
+        groups[Group::LongDelays as usize] = long_delays(&long);
+        shown.push(long);
+    }
+    match scope {
+        Scope::Plain => {
+            groups[Group::Outages as usize].cause = Some("`--margins` tries them".to_owned())
+        }
+        Scope::All => {}
+        Scope::Cases(names) => {
+            groups.clear();
+            let untried = names.iter().filter(|name| {
+                search.obstacle.is_none() && search.within().all(|it| it.attempt.row.name != **name)
+            });
+            doubts.extend(untried.map(|name| {
+                doubt(
+                    format!("`{name}` cannot happen to this program on these servers."),
+                    "Leave it out of `--faults`, or choose other servers with `--on`.",
+                )
+            }));
+        }
+    }
+    let mut answer = worst_of(shown);
+    if !answer.run.findings.has_failed {
+        answer.doubts = doubts;
+    }
+    let is_misuse = |warning: &String| {
+        first.findings.misuses.contains(warning)
+            || search.parts.iter().any(|it| it.misuses.contains(warning))
+    };
+    let mut more = summary::warnings(&search);
+    more.retain(|it| {
+        !answer.warnings.contains(it) && (answer.run.findings.misuses.is_empty() || !is_misuse(it))
+    });
+    answer.warnings.append(&mut more);
+    let extent = (!search.parts.is_empty()).then(|| summary::extent(&search));
+    let faults = search.parts.iter().map(|it| it.tried.len() as u64).sum();
+    let evidence = Evidence { faults, ..first.findings.evidence.clone() };
+    Ok(Answer { groups, extent, evidence, ..answer })
+}
+
+/// Returns the plan of a first run that [`verdict`] or [`after_named`] follows.
+pub fn first_plan(plan: &Plan) -> Plan {
+    Plan {
+        is_for_rounds: Wanted::of_named(plan.named()).rows.len() == plan.named().len()
+            && (plan.is_of_search() || !plan.named().is_empty()),
+        ..plan.clone()
+    }
+}
+
+/// Completes the answer for the faults of `--faults`. `run` has made them once, in holds. If it has passed and shows the
+/// data, rounds make them at each step. If the stock has run out, the run comes again with more.
+pub fn after_named(
+    runner: &dyn Runner,
+    mut run: Arc<Judged>,
+    limits: Limits,
+    may_restock: bool,
+) -> Result<Answer, RunError> {
+    let settings = runner.settings();
+    let is_open = |it: &Judged| !it.findings.has_failed && !runner.is_stopped();
+    while may_restock
+        && !settings.has_verify
+        && is_open(&run)
+        && run.log.plan.stock < MOST_STOCK
+        && run.findings.inconclusive.iter().any(|it| it.reason == SOLD_OUT)
+    {
+        run = Arc::new(runner::run(
+            runner,
+            &Plan { stock: 10 * run.log.plan.stock, ..run.log.plan.clone() },
+        )?);
+    }
+    let plan = &Plan { is_for_rounds: false, ..run.log.plan.clone() };
+    if !is_open(&run) || !run.log.shows_data() || Wanted::of_named(plan.named()).rows.is_empty() {
+        return Ok(Answer::of(run, settings));
+    }
+    let calm = first_plan(&plan.with(Faults::None));
+    let first = match run.log.lacks_holds() {
+        // No fault has begun in it.
+        true => {
+            let log = Log { plan: calm, unmade: Vec::new(), ..run.log.clone() };
+            Judged { findings: check(settings, &log), log }
+        }
+        false => runner::run(runner, &calm)?,
+    };
+    verdict(runner, &Arc::new(first), (&Scope::Cases(Vec::new()), limits), plan)
+}
+
+/// Returns the first of the worst failures, with the cause of a lesser one before it. Without any, it returns the last run.
+fn worst_of(mut all: Vec<Answer>) -> Answer {
+    let rank = |it: &Answer| it.run.findings.rank();
+    let (worst, first_failure) = (all.iter().map(rank).max(), all.iter().position(|it| rank(it).0));
+    let is_worst = |it: &Answer| Some(rank(it)) == worst;
+    let place = match first_failure {
+        Some(_) => all.iter().position(is_worst),
+        None => all.iter().rposition(is_worst),
+    };
+    let least = first_failure.filter(|it| Some(*it) < place).map(|it| all[it].causes.clone());
+    let mut shown = all.swap_remove(place.unwrap_or_default());
+    shown.causes.splice(0..0, least.unwrap_or_default());
+    shown
+}
+
+fn long_delays(Answer { run, doubts, .. }: &Answer) -> GroupResult {
+    let (has_failed, level) = run.findings.rank();
+    let level = if has_failed || doubts.is_empty() { level } else { Level::NotJudged };
+    let cause = match level {
+        Level::Holds => None,
+        Level::NotJudged => doubts.first().map(|it| it.cause.clone()),
+        _ => Some(format!(
+            "a pause or a late write that lasts until another copy has the lock {}",
+            result(&Vec::from_iter(run.findings.verdict.kinds()))
+        )),
+    };
+    GroupResult { group: Group::LongDelays, level, cause }
+}
+
+/// Runs the named faults. A plain `try` also pauses a copy just before its order, after each look at its lock, and
+/// shows a failure with one fault if that is enough.
+fn long_faults(
+    search: &Search<'_>,
+    first: &Arc<Judged>,
+    then: &Plan,
+    is_plain: bool,
+) -> Result<Answer, RunError> {
+    let (runner, baseline) = (search.runner, &search.baseline);
+    let answer = |run| Answer::of(run, runner.settings());
+    if is_plain && baseline.writes.is_some() && search.obstacle.is_none() {
+        let most = match baseline.expiry {
+            Expiry::Unknown => LONGEST_LEASE,
+            _ => sizes::reach(&PAUSE, baseline),
+        };
+        let tried = pauses_until_rival(search, most)?.tried;
+        let doubts = Vec::from_iter(tried.iter().find_map(|it| it.doubt.clone()));
+        let failure = smallest(search, tried.iter().collect())?;
+        return Ok(failure.unwrap_or_else(|| Answer { doubts, ..answer(first.clone()) }));
+    }
+    let plan = Plan { reading: first.log.plan.reading.clone(), ..then.clone() };
+    let all = Arc::new(runner::run(runner, &plan)?);
+    let (has_failed, level) = all.findings.rank();
+    if !is_plain || all.log.span.time == Time::Real || search.is_decided(Group::Everyday) {
+        return Ok(answer(all));
+    }
+    if matches!(baseline.expiry, Expiry::After(lease) if lease <= LONGEST_LEASE)
+        && level < Level::LosesData
+        && search.obstacle.is_none()
+        && baseline.uses_shop
+    {
+        let tried = pauses_until_rival(search, sizes::reach(&PAUSE, baseline))?.tried;
+        let worse =
+            tried.iter().filter(|it| it.has_failed && (true, it.level()) > (has_failed, level));
+        if let Some(worse) = smallest(search, worse.collect())? {
+            return Ok(worse);
+        }
+    }
+    Ok(answer(if has_failed { shrink(runner, all, level, &[], 1)? } else { all }))
+}
+
+/// Stops a copy before each write, until a rival has worked.
+fn pauses_until_rival(search: &Search<'_>, most: Duration) -> Result<CaseResults, RunError> {
+    let mut runs = search.runs(Named::Pause.name());
+    runs.make(sizes::until_rival(&PAUSE, most, &search.baseline))?;
+    Ok(runs.part)
+}
+
+/// Returns a run with the worst of these results, and with as little of a fault as that needs.
+pub fn smallest(
+    search: &Search<'_>,
+    mut all: Vec<&FaultResult>,
+) -> Result<Option<Answer>, RunError> {
+    all.retain(|it| !it.kinds.is_empty());
+    let Some((worst, run)) = worst(all.iter().copied()).and_then(|it| Some((it, it.run.clone()?)))
+    else {
+        return Ok(None);
+    };
+    // The rounds have found their smallest run already.
+    if run.log.plan.rounds().is_some() {
+        return Ok(Some(Answer {
+            doubts: Vec::new(),
+            ..Answer::of(run, search.runner.settings())
+        }));
+    }
+    all.retain(|it| it.level() == worst.level() && it.has_failed);
+    all.sort_by_key(|it| (it.size, !it.attempt.moment.is_before_write()));
+    let guesses =
+        all.into_iter().take(MOST_SUSPECTS).flat_map(|it| alone(it, &search.first.log.plan));
+    let mut run = match worst.has_failed {
+        true => shrink(search.runner, run, worst.level(), &Vec::from_iter(guesses), 1)?,
+        false => run,
+    };
+    if worst.has_failed && run.log.plan.stock > search.first.log.plan.stock {
+        run = with_least_stock(search.runner, run)?;
+    }
+    Ok(Some(Answer { doubts: Vec::new(), ..Answer::of(run, search.runner.settings()) }))
+}
+
+/// Returns the plans with only this attempt and the user's stock, the smaller fault first. Its rivals come as before.
+fn alone(FaultResult { attempt, size, plan, .. }: &FaultResult, first: &Plan) -> Vec<Plan> {
+    let Some(series) = plan.as_ref().and_then(|it| it.series()) else { return Vec::new() };
+    let is_single =
+        attempt.cut.is_zero() && attempt.slow == Sum::default() && attempt.until == Until::Size;
+    let may_be_smaller =
+        is_single && table::has_margin(&attempt.row) && SMALL < *size && *size <= EVERYDAY;
+    let with_size = |size| {
+        let attempts = vec![Attempt { size, ..attempt.clone() }];
+        let baseline = series.baseline.clone();
+        first.with(Faults::AtMoments(Series { attempts, most: None, baseline, ..*series }))
+    };
+    may_be_smaller.then_some(Some(SMALL)).into_iter().chain([attempt.size]).map(with_size).collect()
+}
