@@ -58,7 +58,8 @@ pub struct LockTracker {
     keys: BTreeSet<Name>,
     /// The scripts that a copy has sent before its first hold. A renewal can have the same form, but is none of them.
     first_scripts: BTreeSet<bytes::Bytes>,
-    /// The other scripts that have freed the lock.
+    /// The other scripts that have freed the lock. [`LockCommands::freeing`] cannot replace them:
+    /// it also has the first scripts, and one of those may both take and free the lock.
     releasing_scripts: BTreeSet<bytes::Bytes>,
     /// The forms of the commands that have brought a copy the lock.
     forms: BTreeSet<RequestForm>,
@@ -325,8 +326,13 @@ impl LockTracker {
 
     /// Whether a script is known as the release, although it has the form of one that takes the lock.
     pub fn is_release_like_take(&self, protocol: &dyn ClientProtocol, message: &Message) -> bool {
-        script(protocol, message).is_some_and(|it| self.releasing_scripts.contains(it))
-            && protocol.lock_request(message).is_some_and(|it| self.forms.contains(&it.form))
+        protocol.lock_request(message).is_some_and(|it| self.is_known_release(message, it.form))
+    }
+
+    /// The same for a request whose form is known.
+    fn is_known_release(&self, message: &Message, form: RequestForm) -> bool {
+        script(message, form).is_some_and(|it| self.releasing_scripts.contains(it))
+            && self.forms.contains(&form)
     }
 
     pub fn on_request(
@@ -348,7 +354,8 @@ impl LockTracker {
             form: RequestForm::Queue,
             lease: None,
         });
-        let (lock, request) = (self.lock(), protocol.lock_request(message).or(in_database));
+        let lock = self.lock();
+        let request = protocol.lock_request(message).or(in_database);
         let deleted = protocol.deletes(message).zip(self.copies[number].session);
         let spare = deleted.filter(|(node, session)| {
             !self.infers_holds && self.znodes.has_sibling(node, *session)
@@ -362,8 +369,8 @@ impl LockTracker {
                 || *lock == IN_DATABASE
                     && statement(message).is_some_and(|it| it.purpose == Purpose::Release)
         };
-        let script = script(protocol, message);
-        let request = request.filter(|_| !self.is_release_like_take(protocol, message));
+        let script = request.as_ref().and_then(|it| script(message, it.form));
+        let request = request.filter(|it| !self.is_known_release(message, it.form));
         self.first_scripts.extend(script.filter(|_| self.copies[number].holds == 0).cloned());
         let asks_anew =
             request.as_ref().is_some_and(|it| it.lock == lock && self.forms.contains(&it.form))
@@ -658,7 +665,9 @@ impl LockTracker {
                 let is_lock = self.keys.contains(&name);
                 if is_lock || self.lock.is_none() {
                     commands.freeing.extend(request.and_then(sort));
-                    let script = request.and_then(|it| script(protocol, &it.message));
+                    let script = request.and_then(|sent| {
+                        script(&sent.message, protocol.lock_request(&sent.message)?.form)
+                    });
                     self.releasing_scripts
                         .extend(script.filter(|it| !self.first_scripts.contains(*it)).cloned());
                     self.free(None);
@@ -708,8 +717,8 @@ impl LockTracker {
 }
 
 /// Returns the text or the digest of a script that may ask for a lock.
-fn script<'m>(protocol: &dyn ClientProtocol, message: &'m Message) -> Option<&'m bytes::Bytes> {
-    match (message, protocol.lock_request(message)?.form) {
+fn script(message: &Message, form: RequestForm) -> Option<&bytes::Bytes> {
+    match (message, form) {
         (Message::Redis(words), RequestForm::Script(_)) => words.get(1),
         _ => None,
     }

@@ -1,4 +1,9 @@
 //! How long a run, its faults and the waits of its copies may last.
+//!
+//! Most bounds follow the lease. With a lease of 2 s and no fault of a server, a lock is stuck if
+//! a copy waits for 12 s while nobody holds it. So a run goes on for 13 s after its last fault.
+//!
+//! A limit that the user has set does not grow with the lease, and can end a run before that.
 
 use std::time::Duration;
 
@@ -13,13 +18,15 @@ use crate::time::Time;
 const STUCK_AFTER_LEASE: Duration = Duration::from_secs(10);
 
 /// Servers grant locks again within this time after one restart or one ordered failover.
-/// [`Servers::recover_after`](crate::settings::Servers::recover_after) is much longer: it leaves time for failovers that fail at first.
+/// [`Servers::recover_after`](crate::settings::Servers::recover_after) is much longer: it leaves
+/// time for failovers that fail at first.
 pub const RECOVERY: Duration = Duration::from_secs(30);
 
 /// SIGKILL follows SIGTERM after this time. Source: Kubernetes, `terminationGracePeriodSeconds`.
 pub const GRACE: Duration = Duration::from_secs(30);
 
-/// In a search, a lock is stuck only after this time, because a copy may wait for long after an error.
+/// In a search, a lock is stuck only after this time, because a copy may wait for long after an
+/// error.
 pub const LEAST_STUCK: Duration = Duration::from_secs(60);
 
 /// After a fault, a run goes on for at least this long.
@@ -28,14 +35,18 @@ const AFTERMATH: Duration = Duration::from_secs(10);
 /// The harm of a fault shows within this time after its end.
 pub const SHOWS_WITHIN: Duration = Duration::from_secs(1);
 
-/// A fault waits for this much longer if no other copy has asked for the lock: they may still start.
+/// A fault waits for this much longer if no other copy has asked for the lock: they may still
+/// start.
 pub const SLOW_RIVAL: Duration = Duration::from_secs(60);
 
 /// A program may take this long until its first request, unless the user has set a limit.
 pub const SLOW_START: Duration = Duration::from_secs(300);
 
-/// A lock need not be fair. The usual `--max-wait` has time for many short rounds of the rivals, so long ones get so many.
+/// In a round, each rival has the lock once. The usual `--max-wait` has time for many short rounds.
+/// A round above this time is a long one.
 const LONG_ROUND: Duration = Duration::from_secs(30);
+
+/// A lock need not be fair, so a copy may wait for so many long rounds.
 const UNFAIR_ROUNDS: u32 = 5;
 
 /// The bounds of one run.
@@ -43,6 +54,7 @@ const UNFAIR_ROUNDS: u32 = 5;
 pub struct Bounds {
     limit: Duration,
     follows_lease: bool,
+    /// The most rounds that the named faults can have together.
     faults: u32,
     /// How long the servers need to replace a master, if one dies in this trial.
     replacement: Duration,
@@ -80,8 +92,8 @@ impl Bounds {
         }
     }
 
-    /// Returns the time at which a run ends at the latest. It has begun at `began`, and the two other
-    /// times are those of the first request and of the first grant.
+    /// Returns the time at which a run ends at the latest. It has begun at `began`, and the two
+    /// other times are those of the first request and of the first grant.
     pub fn deadline(
         &self,
         began: SimTime,
@@ -96,11 +108,8 @@ impl Bounds {
             (_, Some(grant)) => {
                 let each = self.until_replaced(expiry).min(self.longest_fault(expiry));
                 let last = self.stuck_after(Some(expiry.enough().min(LONGEST_LEASE)));
-                grant
-                    + self
-                        .limit
-                        .saturating_add(each.saturating_mul(self.faults))
-                        .saturating_add(last)
+                let all_faults = each.saturating_mul(self.faults);
+                grant + self.limit.saturating_add(all_faults).saturating_add(last)
             }
         }
     }
@@ -125,7 +134,8 @@ impl Bounds {
         self.replacement.saturating_add(self.until_taken(expiry))
     }
 
-    /// Returns the time within which a copy has the lock from the new master after an ordered failover.
+    /// Returns the time within which a copy has the lock from the new master after an ordered
+    /// failover.
     pub const fn until_moved(&self, expiry: Expiry) -> Duration {
         self.recovery.saturating_add(expiry.until_taken())
     }
@@ -139,22 +149,20 @@ impl Bounds {
         }
     }
 
-    /// Returns how long a lock can be free while a copy waits for it. A lock that is free for longer
-    /// without a fault is stuck.
+    /// Returns how long a lock can be free while a copy waits for it.
+    /// A lock that is free for longer without a fault is stuck.
     pub fn stuck_after(&self, lease: Option<Duration>) -> Duration {
         lease.unwrap_or_default().saturating_add(STUCK_AFTER_LEASE + self.recovery)
     }
 
-    /// Returns the longest wait that is no violation. `kept` is the time for which faults can have kept
-    /// the lock from a copy. It is measured, so a bound that includes it is rounded up to whole seconds.
+    /// Returns the longest wait that is no violation.
+    /// `kept` is the time for which faults can have kept the lock from a copy.
+    /// It is measured, so a bound that includes it is rounded up to whole seconds.
     /// Each rival may also have the lock for the usual `hold` before it is that copy's turn.
     pub fn max_wait(&self, kept: Duration, hold: Duration) -> Option<Duration> {
         let round = Duration::from_secs(hold.saturating_mul(self.rivals).as_secs());
-        let kept = kept.saturating_add(round.saturating_mul(if round > LONG_ROUND {
-            UNFAIR_ROUNDS
-        } else {
-            1
-        }));
+        let rounds = if round > LONG_ROUND { UNFAIR_ROUNDS } else { 1 };
+        let kept = kept.saturating_add(round.saturating_mul(rounds));
         let most = self.max_wait?.saturating_add(kept);
         let seconds = most.as_secs().saturating_add(u64::from(most.subsec_nanos() > 0));
         Some(if kept.is_zero() { most } else { Duration::from_secs(seconds) })

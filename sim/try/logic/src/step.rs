@@ -1,4 +1,8 @@
-//! The steps of the copies: each request, each answer, and the two printed lines. A fault can begin at any of them.
+//! The steps of the copies: each request, each answer, and the lines `acquired` and `released`.
+//! A fault can begin at any of them.
+//!
+//! One `SET` gives three steps: the copy is about to send it (`BeforeSending`), it is on its way
+//! (`Sent`), and its answer is on the way (`Coming`). Work without a message or a line has no step.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -33,8 +37,13 @@ pub struct Kind {
 
 impl Default for Kind {
     fn default() -> Self {
-        let (phase, state) = (Phase::Start, State::Holding);
-        Self { phase, state, request: Request::default(), is_queued: false, is_renewal: false }
+        Self {
+            phase: Phase::Start,
+            state: State::Holding,
+            request: Request::default(),
+            is_queued: false,
+            is_renewal: false,
+        }
     }
 }
 
@@ -58,7 +67,8 @@ pub struct Request {
 
 impl Request {
     pub fn purpose(&self) -> Option<Purpose> {
-        Some(self.statement.as_ref()?.1.purpose)
+        let (_, statement) = self.statement.as_ref()?;
+        Some(statement.purpose)
     }
 
     pub fn joins_queue(&self) -> bool {
@@ -90,7 +100,8 @@ pub struct Step {
     /// For a holder, the time since its grant and since its last request to a server.
     pub held_for: Duration,
     pub silent_for: Duration,
-    /// How many other servers the copy has asked the same, one after the other. Their grants are older.
+    /// How many other servers the copy has asked the same, one after the other.
+    /// Their grants are older.
     pub servers_before: usize,
     /// The number of writes to real servers so far.
     pub writes: u32,
@@ -109,20 +120,22 @@ impl Step {
     }
 }
 
-/// Returns the longest time for which a copy without the lock has sent nothing before its next request.
+/// Returns the longest time for which a copy without the lock has sent nothing before its next
+/// request.
 pub fn longest_rest(steps: &[Step]) -> Duration {
     let mut last = BTreeMap::new();
-    let rests = steps.iter().filter(|it| !it.kind.request.is_ping).filter_map(|it| {
-        let before = last.insert(it.copy, it.at).unwrap_or(steps[0].at);
-        (it.kind.state != State::Holding && it.follows_timer)
-            .then(|| it.at.saturating_since(before))
+    let rests = steps.iter().filter(|it| !it.kind.request.is_ping).filter_map(|step| {
+        let before = last.insert(step.copy, step.at).unwrap_or(steps[0].at);
+        let has_rested = step.kind.state != State::Holding && step.follows_timer;
+        has_rested.then(|| step.at.saturating_since(before))
     });
     rests.max().unwrap_or_default()
 }
 
-/// Returns the length of most holds that have ended with a release.
+/// Returns the median length of the holds that have ended with a release.
 pub fn usual_hold(steps: &[Step]) -> Duration {
-    let (mut open, mut lengths) = (BTreeMap::new(), Vec::new());
+    let mut open = BTreeMap::new();
+    let mut lengths = Vec::new();
     for step in steps {
         if step.kind.phase == Phase::Start {
             open.insert(step.copy, step.at);
@@ -134,8 +147,8 @@ pub fn usual_hold(steps: &[Step]) -> Duration {
     lengths.get(lengths.len().saturating_sub(1) / 2).copied().unwrap_or_default()
 }
 
-/// Says where a copy was when a fault began, such as "after its release and before `POST /order`". `place` is the
-/// number of steps until then.
+/// Says where a copy was when a fault began, such as "after its release and before `POST /order`".
+/// `place` is the number of steps until then.
 pub fn whereabouts(steps: &[Step], copy: usize, place: usize) -> String {
     let (past, future) = steps.split_at(place.min(steps.len()));
     let words = |step: &Step| match step.kind.phase {
@@ -147,7 +160,8 @@ pub fn whereabouts(steps: &[Step], copy: usize, place: usize) -> String {
         _ => None,
     };
     let now = past.iter().rfind(|it| it.copy == copy).map(|it| &it.kind);
-    let (last, next) = (past.iter().rev().find_map(words), future.iter().find_map(words));
+    let last = past.iter().rev().find_map(words);
+    let next = future.iter().find_map(words);
     // A copy that is killed sends other requests afterwards.
     let due = now.filter(|it| it.phase == Phase::BeforeSending).map(|it| &it.request);
     let sent = future.iter().find(|it| it.copy == copy && it.kind.phase == Phase::Sent);

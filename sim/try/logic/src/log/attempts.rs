@@ -1,4 +1,8 @@
 //! What the scheduler has done, and what it has seen meanwhile.
+//!
+//! For example, an [`AttemptRecord`] says that a pause began at 0.3 s and lasted for 1.9 s. Its
+//! [`Handover`] says that a rival got the lock at 2.1 s, and its [`Aftermath`] that two holds
+//! overlapped. A record has no verdict: the checkers give that.
 
 use std::time::Duration;
 
@@ -8,15 +12,17 @@ use fencepost_world::history::FaultId;
 
 use crate::plan::{Attempt, Baseline, Trigger};
 
-/// The lag of the replicas ends if it keeps the lock from all copies for this long: they may wait for a replica.
+/// The lag of the replicas ends if it keeps the lock from all copies for this long: they may wait
+/// for a replica.
 pub const LONGEST_LAG: Duration = Duration::from_secs(7);
 
 /// An attempt that a run has made.
 #[derive(Clone, Debug)]
 pub struct AttemptRecord {
     pub attempt: Attempt,
-    /// Its place in the plan, and that of its step in the run.
+    /// Its place in the plan.
     pub entry: usize,
+    /// The place of its step in the run.
     pub step: usize,
     pub began: SimTime,
     pub ended: Option<SimTime>,
@@ -24,11 +30,13 @@ pub struct AttemptRecord {
     pub size: Duration,
     /// `None` if the fault had no target.
     pub fault: Option<FaultId>,
+    /// Whether the faults of [`Attempt::slow`] have begun.
     pub was_slow: bool,
     /// How often two copies have sent its statement together.
     pub pairs: usize,
-    /// The usual length of a hold until a named fault began, and whether that fault came again at a better moment.
+    /// The usual length of a hold until a named fault began.
     pub usual_hold: Option<Duration>,
+    /// Whether that fault came again at a better moment.
     pub is_repeated: bool,
     pub handover: Handover,
     pub aftermath: Aftermath,
@@ -53,21 +61,26 @@ pub struct Handover {
 /// What has followed the fault.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Aftermath {
+    /// Whether two copies have taken themselves for the holder at the same time.
     pub has_overlap: bool,
     /// Whether the copies have worked as before afterwards.
     pub is_settled: bool,
     /// Whether they have done all their work before that.
     pub has_finished: bool,
-    /// Whether they have asked on and on without an order, although they had orders left without a fault.
+    /// Whether they have asked on and on without an order, although they had orders left without a
+    /// fault.
     pub has_stopped: bool,
-    /// If a copy still takes a lock again that it has failed to free, its longest time between two such holds.
+    /// If a copy still takes a lock again that it has failed to free, its longest time between two
+    /// such holds.
     pub kept_for: Option<Duration>,
     /// Whether that lock has kept the rivals out.
     pub is_locked_out: bool,
     pub near_miss: Option<NearMiss>,
-    /// How long after the fault's beginning the copy has sent a late release, and has asked again behind it.
+    /// How long after the fault's beginning the copy has sent a late release, and has asked again
+    /// behind it.
     pub behind: Option<[Duration; 2]>,
-    /// The time from the fault, or from the end of a hold, until the next grant or the end of the attempt.
+    /// The time from the fault, or from the end of a hold, until the next grant or the end of the
+    /// attempt.
     pub blocked: Duration,
     pub first_grant: Option<SimTime>,
 }
@@ -81,7 +94,8 @@ pub enum NearMiss {
     Outdated,
     /// A copy has stopped, and no rival came meanwhile.
     Unrivalled,
-    /// The write of a killed copy was late enough to outlast what a holder can have left of its lease.
+    /// The write of a killed copy was late enough to outlast what a holder can have left of its
+    /// lease.
     Outlasting,
     /// A copy has asked for the lock while its release for the same owner was still on its way.
     Overtaken,
@@ -95,7 +109,8 @@ impl NearMiss {
         !matches!(self, Self::Unrivalled | Self::Pooled)
     }
 
-    /// A further try in which the release or the reconnect comes in time does not show that it always does.
+    /// A further try in which the release or the reconnect comes in time does not show that it
+    /// always does.
     pub const fn is_lasting(self, baseline: &Baseline) -> bool {
         matches!(self, Self::Overtaken | Self::Pooled)
             || matches!(self, Self::Outdated) && baseline.facts.has_sessions

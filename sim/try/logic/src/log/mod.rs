@@ -1,4 +1,8 @@
 //! What a run has shown. The runner writes it, and nothing changes it afterwards.
+//!
+//! A [`Log`] has the steps of the copies, the faults, the traffic and the result of `--verify`. It
+//! can put a fault into words, such as "Copy 1 crashed after `GET /stock`."
+//! It has no verdict, and it hides no secret. The checkers and the report do that.
 
 mod attempts;
 mod commands;
@@ -96,17 +100,21 @@ pub struct Host {
     /// The same from the run in virtual time that this one has replaced.
     pub refused_before: Vec<String>,
     pub warnings: Vec<String>,
-    /// The lines that name the variables which the runner has set for the first failed copy, or else for the first one.
+    /// The lines that name the variables which the runner has set for the first failed copy, or
+    /// else for the first one.
     pub variables: String,
     /// Whether the run has left data that the next one finds.
     pub shares_data: bool,
-    /// Whether the user's programs have written a file that another run would use too. Only virtual time shows that.
+    /// Whether the user's programs have written a file that another run would use too.
+    /// Only virtual time shows that.
     pub has_written_files: bool,
     /// What `--verify` has read. Only virtual time shows that.
     pub verify_reads: Option<Reads>,
-    /// Whether the copies keep some of that in files. Any change of a folder counts in [`Reads`], also one from outside.
+    /// Whether the copies keep some of that in files.
+    /// Any change of a folder counts in [`Reads`], also one from outside.
     pub verifies_file: bool,
-    /// The words of the SQL that `--verify` has sent to real servers, in lower case. Its tables are among them.
+    /// The words of the SQL that `--verify` has sent to real servers, in lower case.
+    /// Its tables are among them.
     pub verify_words: BTreeSet<String>,
     /// The same for its commands to Redis. A lock there may have the name of a table.
     pub verify_keys: BTreeSet<String>,
@@ -142,7 +150,8 @@ impl Log {
         self.plan.reading.reads_commands || self.steps.iter().any(Step::is_to_simulated)
     }
 
-    /// Returns the keys that are locks and no data. On a real server, the copies have inserted them twice or with a lease.
+    /// Returns the keys that are locks and no data.
+    /// On a real server, the copies have inserted them twice or with a lease.
     pub fn lock_keys(&self) -> BTreeSet<&str> {
         let mut made = BTreeSet::new();
         let locks = self.claims().filter(|it| !made.insert(&it.place) || it.ttl.is_some());
@@ -170,7 +179,8 @@ impl Log {
         !self.observations.lines.has_any && self.observations.lines.misspelt.is_empty()
     }
 
-    /// Whether the holds are unknown, because `--verify` judges the run and the runner has not looked for them.
+    /// Whether the holds are unknown, because `--verify` judges the run and the runner has not
+    /// looked for them.
     pub const fn lacks_holds(&self) -> bool {
         self.is_silent()
             && !self.plan.reading.infers_holds
@@ -196,8 +206,9 @@ impl Log {
     /// Says what a round has done to which copy, and where.
     pub fn sentence_of_round(&self, played: &Played) -> Option<String> {
         let rounds = self.plan.rounds()?;
-        let (round, kinds) = (&rounds.list[played.entry], &rounds.workload.kinds);
-        let earlier = &kinds[round.kind].steps[..kinds[round.kind].place_of(&round.step)?];
+        let round = &rounds.list[played.entry];
+        let kind = &rounds.workload.kinds[round.kind];
+        let earlier = &kind.steps[..kind.place_of(&round.step)?];
         let sentence = round.sentence(played.copy + 1, played.size, &played.request);
         Some(match earlier.last().is_some_and(|it| it.role == Role::Release) {
             true => sentence.replacen(" before `", " after its release and before `", 1),
@@ -205,11 +216,12 @@ impl Log {
         })
     }
 
-    /// Whether a pause has only kept a sleeping rival back until an attempt began. That is no fault.
+    /// Whether a pause has only kept a sleeping rival back until an attempt began.
+    /// That is no fault.
     pub fn is_hold_back(&self, outcome: &FaultOutcome) -> bool {
         let Some(began) = outcome.began_at else { return false };
         let is_in_attempt =
-            self.made.iter().any(|it| it.began <= began && it.ended.is_none_or(|it| began < it));
+            self.made.iter().any(|it| it.began <= began && it.ended.is_none_or(|end| began < end));
         self.plan.series().is_some_and(|it| it.times_rivals)
             && outcome.fault.kind() == FaultKind::Pause
             && !is_in_attempt
@@ -222,7 +234,8 @@ impl Log {
 
     /// Says what an attempt has done to which copy, and where.
     pub fn sentence(&self, made: &AttemptRecord) -> String {
-        let (attempt, copy) = (&made.attempt, self.steps[made.step].copy);
+        let attempt = &made.attempt;
+        let copy = self.steps[made.step].copy;
         let begins = made.began + attempt.moment.delay;
         let past = self.steps.partition_point(|it| it.at < begins).max(made.step + 1);
         let steps = if attempt.kills_copy() { &self.steps[..past] } else { &self.steps[..] };
@@ -237,8 +250,8 @@ impl Log {
         attempt.sentence(copy + 1, made.size, &place, made.was_slow) + rivals
     }
 
-    /// Returns the plan as a user keeps it. It says after which grant each attempt first began, so that it can find a like
-    /// moment in a changed program.
+    /// Returns the plan as a user keeps it. It says after which grant each attempt first began, so
+    /// that it can find a like moment in a changed program.
     pub fn saved_plan(&self) -> Plan {
         let mut plan = self.plan.clone();
         if let Faults::AtMoments(series) = &mut plan.faults {

@@ -1,4 +1,8 @@
 //! What a run without faults shows of a program: its moments and its times.
+//!
+//! For example: the lease is 2 s, the longest hold takes 0.3 s, and the copies order at the shop.
+//! The scheduler takes its waits from these values. A baseline has no step that only a fault
+//! brings about, such as a retry after an error.
 
 use std::time::Duration;
 
@@ -43,7 +47,8 @@ pub struct Baseline {
     pub has_load: bool,
     /// Whether the holds are only the jobs of a program, so that no judge sees a wait for a lock.
     pub has_jobs: bool,
-    /// Whether all copies wake up at the same times, as under cron. No rival can then come at another time.
+    /// Whether all copies wake up at the same times, as under cron.
+    /// No rival can then come at another time.
     pub is_scheduled: bool,
     pub has_unfenced_order: bool,
     pub real_servers: Vec<String>,
@@ -79,14 +84,12 @@ impl Baseline {
 
     /// Returns the facts for a fault at a step with a real server. That fault hits no other server.
     pub fn facts_of_real(&self, step: &Step) -> Option<Facts> {
+        let is_line = matches!(step.kind.phase, Phase::Start | Phase::Done);
+        let has_lock = |server: &&String| self.home.is_none() && self.real_servers.contains(server);
         let name = match &step.kind.request.statement {
             Some((server, _)) => server,
-            None if step.kind.request.is_of_shop
-                || matches!(step.kind.phase, Phase::Start | Phase::Done) =>
-            {
-                step.server
-                    .as_ref()
-                    .filter(|it| self.home.is_none() && self.real_servers.contains(it))?
+            None if step.kind.request.is_of_shop || is_line => {
+                step.server.as_ref().filter(has_lock)?
             }
             None => return None,
         };

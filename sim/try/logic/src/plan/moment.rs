@@ -1,4 +1,8 @@
 //! The steps of a program at which a fault can begin.
+//!
+//! A moment is a pattern, such as "a holder is about to send `POST /order`, at least 0.2 s after
+//! its grant". It names no copy and no time of the run, so it still fits after earlier faults have
+//! shifted the steps. Only [`Moment::delay`] reaches a point between two steps.
 
 use std::time::Duration;
 
@@ -24,7 +28,8 @@ pub struct Moment {
     /// The number of such steps in the run without faults.
     #[serde(skip)]
     pub count: usize,
-    /// An older plan can aim at the lock of one item with these keys. Rounds then try its fault at each step.
+    /// An older plan can aim at the lock of one item with these keys.
+    /// Rounds then try its fault at each step.
     #[serde(skip_serializing)]
     pub item: Retired,
     #[serde(skip_serializing)]
@@ -54,9 +59,10 @@ impl Moment {
         Self { kind: step.kind.clone(), follows_timer: step.follows_timer, ..Self::default() }
     }
 
-    /// Whether a step has the same request, inside of a hold or outside. A fix often moves a request into the hold.
+    /// Whether a step has the same request, inside of a hold or outside.
+    /// A fix often moves a request into the hold.
     pub fn resembles(&self, step: &Step) -> bool {
-        (step.kind.phase, &step.kind.request.name) == (self.kind.phase, &self.kind.request.name)
+        step.kind.phase == self.kind.phase && step.kind.request.name == self.kind.request.name
     }
 
     pub fn is_at(&self, step: &Step) -> bool {
@@ -72,16 +78,19 @@ impl Moment {
 
     /// Whether the lock is about to be in most danger: a hold begins, or a renewal is on its way.
     pub fn is_central(&self) -> bool {
-        self.kind.phase == Phase::Start && self.delay.is_zero()
-            || self.is_next
-            || self.kind.is_renewal && self.kind.phase == Phase::Sent
+        let begins_hold = self.kind.phase == Phase::Start && self.delay.is_zero();
+        let renews = self.kind.is_renewal && self.kind.phase == Phase::Sent;
+        begins_hold || self.is_next || renews
     }
 
     /// Whether the copy may be about to write.
     pub fn is_before_write(&self) -> bool {
-        self.kind.request.is_order() && self.kind.phase == Phase::BeforeSending
-            || self.kind.phase == Phase::Start && !self.delay.is_zero() && !self.is_before_keepalive
-            || self.kind.phase == Phase::BeforeSending && self.changes_data()
+        match self.kind.phase {
+            Phase::BeforeSending => self.kind.request.is_order() || self.changes_data(),
+            // A write that fencepost cannot see may follow any point within a hold.
+            Phase::Start => !self.delay.is_zero() && !self.is_before_keepalive,
+            _ => false,
+        }
     }
 
     pub fn changes_data(&self) -> bool {
@@ -113,7 +122,8 @@ impl Moment {
     /// Returns the moment as the table's rows take it. `server` is the copy's own.
     pub fn for_search(&self, server: Option<String>) -> search::Moment {
         let Kind { phase, state, request, is_queued, .. } = &self.kind;
-        // Here `Start` is the line `acquired`. The table would take it for the start of the process.
+        // Here `Start` is the line `acquired`.
+        // The table would take it for the start of the process.
         let phase = if *phase == Phase::Start { Phase::Coming } else { *phase };
         search::Moment {
             at: self.delay,

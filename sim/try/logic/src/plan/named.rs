@@ -1,4 +1,8 @@
-//! The faults of `--faults`. Each is a row in the manner of the table, and becomes one or more attempts during the run.
+//! The faults of `--faults`. Each is a row in the manner of the table, and becomes one or more
+//! attempts during the run.
+//!
+//! For example, `pause` stops a holder until a rival has done its work. `clock` becomes five
+//! attempts, one for each [`WrongClock`]. No smaller size is tried, so these faults show no margin.
 
 use std::time::Duration;
 
@@ -23,8 +27,8 @@ const SERVER_RESTARTS_AFTER: Duration = Duration::from_millis(500);
 /// A late write follows each look at the lock, for this many looks before the end of a hold.
 pub const MOST_LOOKS: u32 = 3;
 
-/// The points of a hold at which the rounds of a fault begin, in tenths. One of them lies in each step
-/// that takes a fifth of the hold.
+/// The points of a hold at which the rounds of a fault begin, in tenths.
+/// One of them lies in each step that takes a fifth of the hold.
 pub const POINTS: [u32; 5] = [5, 1, 9, 3, 7];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -111,7 +115,8 @@ impl Named {
         }
     }
 
-    /// Returns the attempt for a hold in which the trigger has come. [`WrongClock::attempt`] has those of `clock`.
+    /// Returns the attempt for a hold in which the trigger has come.
+    /// [`WrongClock::attempt`] has those of `clock`.
     pub fn attempt(self, trigger: Trigger, moment: &Moment) -> Attempt {
         let mut row = self.row();
         let (size, until) = match self {

@@ -1,7 +1,11 @@
 //! What a run without faults shows of a program's writes to real servers.
 //!
-//! A shop that is sold out or stuck survives every fault, and may still write tokens or a log. So an attempt counts only
-//! if all writes of an order follow it. The job with the most different writes stands for an order.
+//! A shop that is sold out or stuck survives every fault, and may still write tokens or a log.
+//! So an attempt counts only if all writes of an order follow it.
+//! The job with the most different writes stands for an order.
+//!
+//! If that job sends `UPDATE stock` and `INSERT INTO orders`, both have to follow the fault.
+//! This module counts the writes that are sent. It does not know whether they have succeeded.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -28,75 +32,77 @@ pub struct Writes {
     pub last_reads: Vec<Step>,
 }
 
+/// Returns the places of the steps that send this request.
 fn sent<'s>(steps: &'s [Step], request: &'s Request) -> impl Iterator<Item = usize> {
-    (0..steps.len()).filter(move |it| {
-        steps[*it].kind.phase == Phase::Sent && steps[*it].kind.request == *request
-    })
+    let sends = move |step: &Step| step.kind.phase == Phase::Sent && step.kind.request == *request;
+    (0..steps.len()).filter(move |place| sends(&steps[*place]))
+}
+
+/// Returns the writes of the job that has the most different ones.
+fn writes_of_order(steps: &[Step]) -> Option<BTreeSet<&Request>> {
+    let mut jobs: BTreeMap<(u32, usize), BTreeSet<&Request>> = BTreeMap::new();
+    for step in steps.iter().filter(|it| it.is(Phase::Sent, Purpose::Write)) {
+        jobs.entry((step.own_grants, step.copy)).or_default().insert(&step.kind.request);
+    }
+    jobs.into_values().rev().max_by_key(BTreeSet::len)
+}
+
+/// Returns a copy's last answer to each kind of read that follows a write. The latest comes first.
+fn last_reads(steps: &[Step], copy: usize) -> Vec<Step> {
+    let mut reads: Vec<Step> = Vec::new();
+    for step in steps.iter().rev().filter(|it| it.copy == copy && it.writes > 0) {
+        if step.is(Phase::Coming, Purpose::Read) && reads.iter().all(|it| it.kind != step.kind) {
+            reads.push(step.clone());
+        }
+    }
+    reads
 }
 
 impl Writes {
     pub fn of(steps: &[Step]) -> Option<Self> {
-        let mut jobs: BTreeMap<(u32, usize), BTreeSet<&Request>> = BTreeMap::new();
-        for step in steps.iter().filter(|it| it.is(Phase::Sent, Purpose::Write)) {
-            jobs.entry((step.own_grants, step.copy)).or_default().insert(&step.kind.request);
-        }
-        let order = jobs.into_values().rev().max_by_key(BTreeSet::len)?;
+        let order = writes_of_order(steps)?;
+        // The rarest of these writes marks the orders.
         let places = order
             .iter()
             .map(|it| Vec::from_iter(sent(steps, it)))
             .min_by_key(|it| (it.len(), it[0]))?;
-        let (last, earlier) = places.split_last()?;
-        let copy = steps[*last].copy;
+        let (&last, earlier) = places.split_last()?;
+        let copy = steps[last].copy;
         let before = earlier.iter().copied().rfind(|it| steps[*it].copy == copy);
-        let mut last_reads: Vec<Step> = Vec::new();
-        for step in steps[before.unwrap_or(0)..*last]
-            .iter()
-            .rev()
-            .filter(|it| it.copy == copy && it.writes > 0)
-        {
-            if step.is(Phase::Coming, Purpose::Read)
-                && last_reads.iter().all(|it| it.kind != step.kind)
-            {
-                last_reads.push(step.clone());
-            }
-        }
-        let counts = order.into_iter().map(|it| (it.clone(), sent(steps, it).count())).collect();
+        let senders = BTreeSet::from_iter(places.iter().map(|it| steps[*it].copy));
         Some(Self {
-            counts,
-            is_repeated: places.len()
-                > BTreeSet::from_iter(places.iter().map(|it| steps[*it].copy)).len(),
-            grants: steps[*last].grants,
-            last_reads,
+            counts: order.into_iter().map(|it| (it.clone(), sent(steps, it).count())).collect(),
+            is_repeated: places.len() > senders.len(),
+            grants: steps[last].grants,
+            last_reads: last_reads(&steps[before.unwrap_or(0)..last], copy),
         })
     }
 
     /// Returns the writes of an order.
     pub fn statements(&self) -> Vec<&Statement> {
-        self.counts.iter().filter_map(|it| Some(&it.0.statement.as_ref()?.1)).collect()
+        let all = self.counts.iter().filter_map(|(request, _)| request.statement.as_ref());
+        all.map(|(_server, statement)| statement).collect()
     }
 
     /// Whether a run has each of them.
     pub fn are_all_in(&self, steps: &[Step]) -> bool {
-        self.counts.iter().all(|it| sent(steps, &it.0).next().is_some())
+        self.counts.iter().all(|(request, _)| sent(steps, request).next().is_some())
     }
 
     /// Begins to follow an attempt. `steps` are those of its run so far.
     pub fn orders(&self, steps: &[Step]) -> Orders {
         let write = |(request, count): &(Request, usize)| {
-            (
-                request.clone(),
-                Write {
-                    left: count.saturating_sub(sent(steps, request).count()),
-                    ..Write::default()
-                },
-            )
+            let left = count.saturating_sub(sent(steps, request).count());
+            (request.clone(), Write { left, ..Write::default() })
         };
-        Orders(self.counts.iter().map(write).collect())
+        Orders { writes: self.counts.iter().map(write).collect() }
     }
 }
 
 /// The writes of orders during one attempt.
-pub struct Orders(BTreeMap<Request, Write>);
+pub struct Orders {
+    writes: BTreeMap<Request, Write>,
+}
 
 #[derive(Default)]
 struct Write {
@@ -108,32 +114,36 @@ struct Write {
 
 impl Orders {
     pub fn follow(&mut self, step: &Step) {
-        if let Some(write) =
-            self.0.get_mut(&step.kind.request).filter(|_| step.kind.phase == Phase::Sent)
+        if step.kind.phase == Phase::Sent
+            && let Some(write) = self.writes.get_mut(&step.kind.request)
         {
-            (write.left, write.last) = (write.left.saturating_sub(1), step.at);
+            write.left = write.left.saturating_sub(1);
+            write.last = step.at;
             write.senders.insert(step.copy);
         }
     }
 
     /// Returns the latest time since which the copies have sent all writes of an order.
     pub fn last(&self) -> SimTime {
-        self.0.values().map(|it| it.last).min().unwrap_or_default()
+        self.writes.values().map(|it| it.last).min().unwrap_or_default()
     }
 
+    /// Whether this copy has sent all writes of an order.
     pub fn has_one_of(&self, copy: usize) -> bool {
-        self.0.values().all(|it| it.senders.contains(&copy))
+        self.writes.values().all(|it| it.senders.contains(&copy))
     }
 
-    /// Whether a write has not come since then, although the run without faults has had it several times more.
+    /// Whether a write has not come since then, although the run without faults has had it several
+    /// times more.
     pub fn have_stopped(&self, since: SimTime) -> bool {
-        self.0.values().any(|it| it.left > 1 && it.last < since)
+        self.writes.values().any(|it| it.left > 1 && it.last < since)
     }
 
-    /// Whether each write has come since then, or has no work left. A fault may also cost the last one of a rare write,
-    /// such as a mail for each item. Then more than a refused request for the lock has to go on.
+    /// Whether each write has come since then, or has no work left.
+    /// A fault may also cost the last one of a rare write, such as a mail for each item.
+    /// Then more than a refused request for the lock has to go on.
     pub fn have_gone_on(&self, since: SimTime) -> bool {
-        let lost = usize::from(self.0.values().filter(|it| it.last >= since).count() > 2);
-        self.0.values().all(|it| it.left <= lost || it.last >= since)
+        let lost = usize::from(self.writes.values().filter(|it| it.last >= since).count() > 2);
+        self.writes.values().all(|it| it.left <= lost || it.last >= since)
     }
 }

@@ -1,4 +1,13 @@
 //! One attempt while it lasts: from its first fault until the next attempt may begin.
+//!
+//! ```text
+//! 0.3  copy 1 is about to order, and is paused  the attempt begins
+//! 2.2  copy 2 has the lock and reads the stock  the pause ends (`Until::RivalWorks`)
+//! 4.0  two grants have come without an overlap  the attempt ends
+//! ```
+//!
+//! A named fault does not wait for these grants. This module only records what follows a fault.
+//! The checkers decide whether that is a failure.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -24,8 +33,8 @@ use crate::plan::{Arrival, Baseline, Until};
 use crate::step::Step;
 use crate::time::OPEN;
 
-/// Copies that never sleep place hundreds of orders a second. After so many in one attempt, the shop answers only
-/// at this interval.
+/// Copies that never sleep place hundreds of orders a second.
+/// After so many in one attempt, the shop answers only at this interval.
 const MANY_ORDERS: u32 = 8;
 const SLOW_SHOP: Duration = Duration::from_millis(50);
 
@@ -49,6 +58,7 @@ pub struct Turn<'t> {
     pub commands: &'t mut Commands,
 }
 
+/// The attempt that lasts.
 pub struct Active {
     pub made: AttemptRecord,
     baseline: Arc<Baseline>,
@@ -65,7 +75,8 @@ pub struct Active {
 
 impl Active {
     pub fn begin(made: AttemptRecord, baseline: Arc<Baseline>, turn: &mut Turn<'_>) -> Self {
-        let (view, begins) = (turn.view, made.began + made.attempt.moment.delay);
+        let view = turn.view;
+        let begins = made.began + made.attempt.moment.delay;
         let step = &view.steps[made.step];
         let mut active = Self {
             faults: Injected::new(begins),
@@ -94,14 +105,23 @@ impl Active {
                     active.remove_rivals(turn);
                 }
             }
-            None => (active.made.ended, active.made.aftermath.is_settled) = (Some(view.now), true),
+            // The fault has no target.
+            None => {
+                active.made.ended = Some(view.now);
+                active.made.aftermath.is_settled = true;
+            }
         }
         active
     }
 
     fn place<'p>(&'p self, step: &'p Step, turn: &Turn<'p>) -> Place<'p> {
-        let (attempt, baseline) = (&self.made.attempt, &*self.baseline);
-        Place { attempt, baseline, copies: turn.copies, step, view: turn.view }
+        Place {
+            attempt: &self.made.attempt,
+            baseline: &self.baseline,
+            copies: turn.copies,
+            step,
+            view: turn.view,
+        }
     }
 
     pub fn hear(&mut self, transit: Transit, view: &View<'_>) {
@@ -112,7 +132,8 @@ impl Active {
     /// Follows the events and the last `new` steps. Returns whether a fault has begun or ended.
     pub fn turn(&mut self, activity: &[Activity], new: usize, turn: &mut Turn<'_>) -> bool {
         let view = turn.view;
-        let (now, steps) = (view.now, &view.steps[view.steps.len() - new..]);
+        let now = view.now;
+        let steps = &view.steps[view.steps.len() - new..];
         if self.made.ended.is_some() || now < self.faults.begins {
             return false;
         }
@@ -120,16 +141,23 @@ impl Active {
             self.danger.releases.delayed.clear();
         }
         self.made.aftermath.has_overlap |= view.lock.holders().len() > 1;
-        let hit = (&self.made, self.successors.copy);
-        self.danger.follow(new, hit, &self.faults, &self.baseline, view);
+        self.danger.follow(
+            new,
+            &self.made,
+            self.successors.copy,
+            &self.faults,
+            &self.baseline,
+            view,
+        );
         let mut has_changed = steps.iter().any(|step| self.slow_down(step, turn));
         has_changed |= self.meet(steps, turn) || self.begin_pair(steps, turn);
         let has_event = self.follow(activity, steps, view);
         if self.made.attempt.is_named() {
             return self.end_if_over(has_event, turn);
         }
-        has_changed |=
-            (has_event || now >= self.faults.begins + self.made.size) && self.end_first_fault(turn);
+        if has_event || now >= self.faults.begins + self.made.size {
+            has_changed |= self.end_first_fault(turn);
+        }
         has_changed |= self.resume_holder(activity, turn);
         let has_expired = self.made.attempt.kills_copy() && activity.contains(&Activity::Expired);
         has_changed |= self.restart_rivals(self.danger.is_unprotected || has_expired, turn);
@@ -138,7 +166,8 @@ impl Active {
 
     /// Returns whether one of these events ends the first fault.
     fn follow(&mut self, activity: &[Activity], steps: &[Step], view: &View<'_>) -> bool {
-        let (mut has_event, now) = (false, view.now);
+        let now = view.now;
+        let mut has_event = false;
         if let Some(written) = &mut self.recovery.written {
             for step in steps {
                 written.follow(step);
@@ -155,14 +184,17 @@ impl Active {
             }
             let is_over = now > self.faults.over && self.danger.releases.delayed.is_empty();
             self.recovery.follow(one, is_over, &self.baseline, view);
-            let known = (&*self.baseline, self.recovery.written.as_ref());
+            let written = self.recovery.written.as_ref();
             has_event |= self.faults.awaiting.is_some()
-                && self.successors.follow(one, &mut self.made, known, view);
+                && self.successors.follow(one, &mut self.made, &self.baseline, written, view);
         }
         has_event
     }
 
-    /// The next named fault begins in the next hold, since the stock would not last for a recovery after each.
+    /// Ends a named fault that is over. Returns whether a fault has ended.
+    ///
+    /// The next named fault begins in the next hold, since the stock would not last for a recovery
+    /// after each.
     fn end_if_over(&mut self, has_event: bool, turn: &mut Turn<'_>) -> bool {
         let now = turn.view.now;
         let is_blocked = self.successors.awaits_death()
@@ -183,13 +215,16 @@ impl Active {
         if self.made.attempt.size.is_none() {
             self.made.size = self.made.length(now);
         }
-        (self.made.ended, self.made.aftermath.is_settled) = (Some(now), true);
+        self.made.ended = Some(now);
+        self.made.aftermath.is_settled = true;
         true
     }
 
-    /// Ends the attempt when the copies have recovered, or have had the time for it. Returns whether a fault has ended.
+    /// Ends the attempt when the copies have recovered, or have had the time for it.
+    /// Returns whether a fault has ended.
     fn await_recovery(&mut self, turn: &mut Turn<'_>) -> bool {
-        let (view, now) = (turn.view, turn.view.now);
+        let view = turn.view;
+        let now = view.now;
         let is_settled = self.faults.absences.is_empty()
             && !self.wants_pair(now)
             && self.recovery.is_done(&self.made, &self.faults, &self.baseline, view);
@@ -199,7 +234,7 @@ impl Active {
         let near_miss = self.danger.near_miss(&self.made, self.later_waits, &self.baseline, view);
         let is_over = is_settled
             || now > self.recovery.deadline(&self.made, &self.faults, &self.baseline, view);
-        let (aftermath, written) = (&mut self.made.aftermath, self.recovery.written.as_ref());
+        let aftermath = &mut self.made.aftermath;
         let since_fault = |at: SimTime| at.saturating_since(self.faults.begins);
         aftermath.near_miss = near_miss;
         aftermath.behind = self.danger.releases.behind.map(|it| it.map(since_fault));
@@ -207,18 +242,25 @@ impl Active {
             aftermath.blocked = now.saturating_since(self.recovery.last_change);
         }
         if is_over {
-            aftermath.kept_for = self.recovery.kept_for;
-            aftermath.is_locked_out = self.recovery.is_locked_out(view);
-
-            aftermath.has_finished =
-                !is_settled && written.is_some_and(|it| it.have_gone_on(self.faults.over));
-            // A service has no work once its load has ended.
-            aftermath.has_stopped = !is_settled
-                && view.load.is_none_or(|it| it.ended.is_none())
-                && self.recovery.has_stopped(&self.faults, &self.baseline, view);
-            (self.made.ended, aftermath.is_settled) = (Some(now), is_settled);
+            self.record_end(is_settled, view);
         }
         false
+    }
+
+    fn record_end(&mut self, is_settled: bool, view: &View<'_>) {
+        let written = self.recovery.written.as_ref();
+        // A service has no work once its load has ended.
+        let may_have_work = view.load.is_none_or(|it| it.ended.is_none());
+        let aftermath = &mut self.made.aftermath;
+        aftermath.kept_for = self.recovery.kept_for;
+        aftermath.is_locked_out = self.recovery.is_locked_out(view);
+        aftermath.has_finished =
+            !is_settled && written.is_some_and(|it| it.have_gone_on(self.faults.over));
+        aftermath.has_stopped = !is_settled
+            && may_have_work
+            && self.recovery.has_stopped(&self.faults, &self.baseline, view);
+        aftermath.is_settled = is_settled;
+        self.made.ended = Some(view.now);
     }
 
     fn end(&mut self, faults: Vec<FaultId>, turn: &mut Turn<'_>) {
@@ -227,7 +269,7 @@ impl Active {
         self.recovery.start_again();
     }
 
-    /// Returns whether there were any.
+    /// Ends the faults that last as long as the attempt. Returns whether there were any.
     fn end_lasting(&mut self, turn: &mut Turn<'_>) -> bool {
         let lasting = std::mem::take(&mut self.faults.lasting);
         let has_some = !lasting.is_empty();
@@ -247,21 +289,16 @@ impl Active {
 
     /// Begins the faults at the write, if this step is their moment. Returns whether it is.
     fn slow_down(&mut self, step: &Step, turn: &mut Turn<'_>) -> bool {
-        let (attempt, now) = (&self.made.attempt, turn.view.now);
+        let attempt = &self.made.attempt;
+        let now = turn.view.now;
         let is_first = now == self.made.began;
         let is_own = match attempt.moment.kind.state {
             _ if attempt.kills_copy() => !is_first,
             State::Idle => true,
             _ => step.copy == self.successors.copy,
         };
-        let is_write = match self.baseline.uses_shop {
-            true => step.kind.phase == Phase::BeforeSending && step.kind.request.is_order(),
-            false if self.baseline.writes.is_some() => {
-                step.is(Phase::BeforeSending, Purpose::Write)
-            }
-            false => step.kind.state == State::Holding,
-        };
-        if self.made.was_slow || attempt.slow == Sum::default() || !is_own || !is_write {
+        let is_due = !self.made.was_slow && attempt.slow != Sum::default();
+        if !(is_due && is_own && self.may_write_next(step)) {
             return false;
         }
         let pause = (attempt.moment.delay + self.made.size).saturating_sub(INSTANT);
@@ -280,14 +317,27 @@ impl Active {
         true
     }
 
-    /// Ends the holder's pause early, if a rival is in the middle of its work. Returns whether it has.
+    /// If fencepost cannot see the data, a write may follow any step of a holder.
+    fn may_write_next(&self, step: &Step) -> bool {
+        if self.baseline.uses_shop {
+            step.kind.phase == Phase::BeforeSending && step.kind.request.is_order()
+        } else if self.baseline.writes.is_some() {
+            step.is(Phase::BeforeSending, Purpose::Write)
+        } else {
+            step.kind.state == State::Holding
+        }
+    }
+
+    /// Ends the holder's pause early, if a rival is in the middle of its work.
+    /// Returns whether it has.
     fn resume_holder(&mut self, activity: &[Activity], turn: &mut Turn<'_>) -> bool {
-        let (now, hold) = (turn.view.now, self.baseline.hold);
+        let now = turn.view.now;
+        let hold = self.baseline.hold;
         let Some(holder) = self.paused_holder.take_if(|it| it.follow(activity, hold, now)) else {
             return false;
         };
-        let (length, lasted) =
-            (&mut self.made.attempt.slow.pause, now.saturating_since(holder.since));
+        let length = &mut self.made.attempt.slow.pause;
+        let lasted = now.saturating_since(holder.since);
         let is_early = lasted < *length;
         if is_early {
             *length = lasted;
@@ -305,11 +355,13 @@ impl Active {
         has_met
     }
 
-    /// No further pair follows if a lock keeps the rivals from the statement, or if the copies send it no more.
+    /// No further pair follows if a lock keeps the rivals from the statement, or if the copies send
+    /// it no more.
     fn wants_pair(&self, now: SimTime) -> bool {
-        self.made.attempt.pairs.is_some_and(|it| {
-            (1..it.count).contains(&self.made.pairs) && self.later_waits / 2 < it.count
-        }) && now < self.faults.over + self.baseline.length
+        let Some(planned) = self.made.attempt.pairs else { return false };
+        let has_pairs_left = (1..planned.count).contains(&self.made.pairs);
+        let has_waits_left = self.later_waits / 2 < planned.count;
+        has_pairs_left && has_waits_left && now < self.faults.over + self.baseline.length
     }
 
     /// Stops the next copy that is about to send the statement. Returns whether there is one.
@@ -327,9 +379,12 @@ impl Active {
     /// Stops the copy of the first step, unless a later step is that of its rival already.
     fn await_rival(&mut self, steps: &[Step], turn: &mut Turn<'_>) {
         let now = turn.view.now;
-        (self.successors.copy, self.faults.begins, self.faults.over) = (steps[0].copy, now, now);
+        self.successors.copy = steps[0].copy;
+        self.faults.begins = now;
+        self.faults.over = now;
         if steps[1..].iter().any(|it| it.kind == steps[0].kind) {
-            (self.made.size, self.danger.has_rival) = (Duration::ZERO, true);
+            self.made.size = Duration::ZERO;
+            self.danger.has_rival = true;
             self.made.pairs += 1;
         } else {
             self.made.size = self.made.attempt.size.unwrap_or_default();
@@ -352,9 +407,11 @@ impl Active {
         }
     }
 
-    /// Starts the rivals again if the lock is in danger, or if that time is over. Returns whether it has.
+    /// Starts the rivals again if the lock is in danger, or if that time is over.
+    /// Returns whether it has.
     fn restart_rivals(&mut self, is_lost: bool, turn: &mut Turn<'_>) -> bool {
-        let (releases, over) = (&self.danger.releases, self.faults.over);
+        let releases = &self.danger.releases;
+        let over = self.faults.over;
         // A session ends only one time-out after the servers are back.
         let has_gone_on = self.recovery.grants > 0 && !self.baseline.facts.has_sessions;
         let is_over =
@@ -372,7 +429,8 @@ impl Active {
         true
     }
 
-    /// Returns the copy whose order the store holds back. The network could not let it go at an event.
+    /// Returns the copy whose order the store holds back.
+    /// The network could not let it go at an event.
     pub fn late_copy(&self) -> Option<usize> {
         (self.faults.awaiting.is_some() && self.made.attempt.row.act == Act::LateWrite)
             .then_some(self.successors.copy)
@@ -406,17 +464,17 @@ impl Active {
         if is_busy { SLOW_SHOP.min(self.baseline.expiry.enough() / 20) } else { Duration::ZERO }
     }
 
-    /// Whether more requests of the load would show nothing new before the fault is over. `steps` counts those of the run.
+    /// Whether more requests of the load would show nothing new before the fault is over.
+    /// `steps` counts those of the run.
     pub fn has_enough_load(&self, steps: usize, now: SimTime) -> bool {
         let attempt = &self.made.attempt;
         let requests = ENOUGH_REQUESTS.saturating_mul(self.baseline.steps_of_grant);
-        attempt.is_named()
-            || (now < self.faults.over || self.recovery.grants == 0)
-                && !attempt.moment.is_before_last_write()
-                && attempt.pairs.is_none()
-                && (attempt.kills_copy()
-                    || attempt.hits_servers()
-                    || steps > self.made.step.saturating_add(requests))
+        let is_disturbed = now < self.faults.over || self.recovery.grants == 0;
+        let needs_all_orders = attempt.moment.is_before_last_write() || attempt.pairs.is_some();
+        let has_seen_enough = attempt.kills_copy()
+            || attempt.hits_servers()
+            || steps > self.made.step.saturating_add(requests);
+        attempt.is_named() || (is_disturbed && !needs_all_orders && has_seen_enough)
     }
 
     /// A copy has ended with an error. Returns when it starts again, as it would under systemd.
@@ -424,21 +482,23 @@ impl Active {
         self.restarts += 1;
         let is_cut_off = self.made.attempt.hits_servers() || self.made.attempt.row.act == Act::Cut;
         let back = if is_cut_off { self.faults.back.max(now) } else { now };
-        let at =
-            (self.restarts <= MOST_RESTARTS_EACH * copies).then(|| back + COPY_RESTARTS_AFTER)?;
-        (self.faults.over, self.recovery.clean_grants) = (self.faults.over.max(at), 0);
+        if self.restarts > MOST_RESTARTS_EACH * copies {
+            return None;
+        }
+        let at = back + COPY_RESTARTS_AFTER;
+        self.faults.over = self.faults.over.max(at);
+        self.recovery.clean_grants = 0;
         Some(at)
     }
 
-    /// The run has ended before the attempt. Copies that have done all their work have got over the fault.
+    /// The run has ended before the attempt.
+    /// Copies that have done all their work have got over the fault.
     pub fn break_off(mut self, have_all_ended: bool, now: SimTime) -> AttemptRecord {
         let has_gone_on = match &self.recovery.written {
             Some(written) => written.have_gone_on(self.faults.over),
             None => self.made.aftermath.first_grant.is_some(),
         };
-        let aftermath = &mut self.made.aftermath;
-
-        aftermath.has_finished = have_all_ended && now >= self.faults.over && has_gone_on;
+        self.made.aftermath.has_finished = have_all_ended && now >= self.faults.over && has_gone_on;
         if self.made.attempt.is_named() && self.made.attempt.size.is_none() {
             self.made.size = self.made.length(now);
         }

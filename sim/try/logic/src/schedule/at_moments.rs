@@ -1,4 +1,11 @@
-//! Says when each attempt of a series begins: at its moment, once the copies have recovered from the last one.
+//! Says when each attempt of a series begins: at its moment, once the copies have recovered from
+//! the last attempt.
+//!
+//! Take a series with a pause before `POST /order` and a cut at `SET`. If a copy sends `SET` first,
+//! the cut begins first. The pause then waits for the first order after the recovery.
+//!
+//! A run need not make all attempts. A moment may never come, and some faults change the servers
+//! so that no attempt may follow.
 
 use fencepost_product::Need;
 use fencepost_search::{Phase, is_cut};
@@ -13,7 +20,9 @@ use crate::step::Step;
 /// An attempt that no rival has met is made up to this many times in one run.
 const MOST_TRIES: u32 = 4;
 
+/// An attempt that waits for its moment.
 struct Due {
+    /// Its place in the series.
     entry: usize,
     tries: u32,
     /// It lets so many of its moments pass, so that the next try meets the rivals at another phase.
@@ -27,18 +36,19 @@ pub struct AtMoments<'p> {
     is_saved: bool,
     due: Vec<Due>,
     rivals: Rivals,
-    /// The number of tries that the last attempt has had, and the number of all attempts so far.
+    /// The number of tries that the last attempt has had.
     tries: u32,
+    /// The number of attempts that are over.
     made: usize,
 }
 
 impl<'p> AtMoments<'p> {
     pub fn new(series: &'p Series) -> Self {
         let attempts = series.attempts.iter().enumerate().filter(|_| series.most != Some(0));
-        let due = |(entry, it): (usize, &Attempt)| Due {
+        let due = |(entry, attempt): (usize, &Attempt)| Due {
             entry,
             tries: 0,
-            skips: it.pairs.map_or(0, |it| it.skips),
+            skips: attempt.pairs.map_or(0, |it| it.skips),
             may_move: true,
         };
         Self {
@@ -62,8 +72,10 @@ impl<'p> AtMoments<'p> {
         view: &View<'_>,
         commands: &mut Commands,
     ) -> Option<AttemptRecord> {
-        let (series, is_saved, step) = (self.series, self.is_saved, &view.steps[place]);
-        // A line and the request that follows it come in one turn. So a line is never too old for a fault.
+        let series = self.series;
+        let step = &view.steps[place];
+        // A line and the request that follows it come in one turn.
+        // So a line is never too old for a fault.
         let is_current = step.at == view.now || step.kind.phase == Phase::Start;
         // A service that does not listen yet is no rival.
         let has_rival = view.running().count() > 1 && !view.load.is_some_and(|it| it.misses_copy);
@@ -72,23 +84,7 @@ impl<'p> AtMoments<'p> {
         if !(is_current && has_rival && are_ready) {
             return None;
         }
-        let is_at_leader = view.lock.home.is_some() && view.lock.home == step.server;
-        let found = self.due.iter_mut().position(|due| {
-            let attempt = &series.attempts[due.entry];
-            let misses = is_at_leader && attempt.needs_copy_at_follower(&series.baseline);
-            // The pairs need all orders of a run.
-            let is_late = attempt.pairs.is_some() && self.made > 0;
-            // In a changed program, it would take the turn of an attempt that the failure needs.
-            let is_spare = is_saved && attempt.began_after.is_none();
-            let is_at = (attempt.moment.is_at(step) || due.may_move && has_moved(attempt, step))
-                && !misses
-                && !is_late
-                && !is_spare;
-            let passes = is_at && due.skips > 0;
-            due.skips -= u32::from(passes);
-            is_at && !passes
-        })?;
-        let Due { entry, tries, .. } = self.due.remove(found);
+        let Due { entry, tries, .. } = self.take_due(step, view)?;
         self.rivals.let_come(commands);
         self.tries = tries + 1;
         let mut attempt = series.attempts[entry].clone();
@@ -98,12 +94,35 @@ impl<'p> AtMoments<'p> {
         Some(AttemptRecord::new(attempt, entry, place, view.now))
     }
 
+    /// Takes the first attempt that has its moment at this step and does not let it pass.
+    fn take_due(&mut self, step: &Step, view: &View<'_>) -> Option<Due> {
+        let is_at_leader = view.lock.home.is_some() && view.lock.home == step.server;
+        for (place, due) in self.due.iter_mut().enumerate() {
+            let attempt = &self.series.attempts[due.entry];
+            let is_at = attempt.moment.is_at(step) || (due.may_move && has_moved(attempt, step));
+            let misses = is_at_leader && attempt.needs_copy_at_follower(&self.series.baseline);
+            // The pairs need all orders of a run.
+            let is_late = attempt.pairs.is_some() && self.made > 0;
+            // In a changed program, it would take the turn of an attempt that the failure needs.
+            let is_spare = self.is_saved && attempt.began_after.is_none();
+            if !is_at || misses || is_late || is_spare {
+                continue;
+            }
+            if due.skips == 0 {
+                return Some(self.due.remove(place));
+            }
+            due.skips -= 1;
+        }
+        None
+    }
+
     /// Follows the new steps, and stops the rivals that sleep. Returns whether it has stopped any.
     pub fn time_rivals(
         &mut self,
         new: &[Step],
         is_free: bool,
-        (copies, view): (&[String], &View<'_>),
+        copies: &[String],
+        view: &View<'_>,
         commands: &mut Commands,
     ) -> bool {
         self.rivals.follow(new);
@@ -113,9 +132,10 @@ impl<'p> AtMoments<'p> {
             && self.rivals.stop(copies, view, commands)
     }
 
-    /// An attempt is over. It comes again after a near miss, and some attempts are the last of their run.
+    /// An attempt is over.
+    /// It comes again after a near miss, and some attempts are the last of their run.
     pub fn close(&mut self, made: &AttemptRecord, settings: &Settings, view: &View<'_>) {
-        let (aftermath, facts) = (made.aftermath, &self.series.baseline.facts);
+        let aftermath = made.aftermath;
         self.made += 1;
         // A pool would mostly lend the same connection again. A stall changes that.
         if aftermath.near_miss.is_some_and(|it| it != NearMiss::Pooled) && self.tries < MOST_TRIES {
@@ -127,28 +147,32 @@ impl<'p> AtMoments<'p> {
                 may_move,
             });
         }
-        // A failover and a counter that has gone back would change the results of later attempts.
-        // So would a server that is still away: TCP can need as long to recover as its cut has lasted.
-        // A lock that its copy has failed to free would keep the rivals out.
-        let has_memory = is_cut(made.attempt.row.act)
-            || made.attempt.keeps_server_down()
-            || facts.has(Need::Replicas)
-            || view.lock.has_tokens && !facts.has_sessions;
-        let has_lost = self.series.ends_at_loss && view.observations.shop.has_sold_twice;
-        let is_last = !aftermath.is_settled
-            || aftermath.kept_for.is_some()
-            || made.has_target() && made.attempt.hits_servers() && has_memory
-            || aftermath.has_overlap && (settings.has_verify || has_lost)
-            || made.pairs > 1
-            || view.is_half_full()
-            || self.series.most == Some(self.made);
-        if is_last {
+        if self.is_last(made, settings, view) {
             self.due.clear();
         }
     }
+
+    /// Whether no attempt may follow this one in its run.
+    fn is_last(&self, made: &AttemptRecord, settings: &Settings, view: &View<'_>) -> bool {
+        let AttemptRecord { attempt, aftermath, .. } = made;
+        let facts = &self.series.baseline.facts;
+        // A lock that its copy has failed to free would keep the rivals out.
+        let has_recovered = aftermath.is_settled && aftermath.kept_for.is_none();
+        // TCP can need as long to recover as its cut has lasted.
+        let may_be_away = is_cut(attempt.row.act) || attempt.keeps_server_down();
+        // A failover and a counter that has gone back would change the results of later attempts.
+        let has_memory = facts.has(Need::Replicas) || (view.lock.has_tokens && !facts.has_sessions);
+        let has_changed_servers =
+            made.has_target() && attempt.hits_servers() && (may_be_away || has_memory);
+        let has_lost = self.series.ends_at_loss && view.observations.shop.has_sold_twice;
+        let may_have_lost_data = aftermath.has_overlap && (settings.has_verify || has_lost);
+        let is_at_limit = view.is_half_full() || self.series.most == Some(self.made);
+        !has_recovered || has_changed_servers || may_have_lost_data || made.pairs > 1 || is_at_limit
+    }
 }
 
-/// Whether the program has changed since its plan was saved, and this step has taken the place of the moment.
+/// Whether the program has changed since its plan was saved, and this step has taken the place of
+/// the moment.
 fn has_moved(attempt: &Attempt, step: &Step) -> bool {
     attempt.began_after.is_some_and(|grants| step.grants > grants) && attempt.moment.resembles(step)
 }

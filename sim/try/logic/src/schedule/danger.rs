@@ -1,10 +1,15 @@
-//! Watches for a near miss: an attempt that was harmless only by chance. No rival came at one of these times:
+//! Watches for a near miss: an attempt that was harmless only by chance.
+//! No rival came at one of these times:
 //!
 //! * A copy was paused, worked without the lock, or worked under a session that it had given up.
-//! * After an outage, a copy relied on an answer older than its lease. On ZooKeeper, that does not count if all copies resumed their sessions quickly.
+//! * After an outage, a copy relied on an answer older than its lease.
+//!   On ZooKeeper, that does not count if all copies resumed their sessions quickly.
 //! * A cut delayed the grant of a real server for most of its lease.
 //! * The late write of a crashed copy could outlast its lease.
 //! * A release was late, and its copy could ask again with the same value on another connection.
+//!
+//! For example, a copy orders after its lease has ended, while its only rival sleeps. A near miss
+//! is no proof of a failure. It is a reason to make the attempt again.
 
 use std::collections::BTreeSet;
 
@@ -56,40 +61,43 @@ impl Danger {
     pub fn follow(
         &mut self,
         new: usize,
-        (made, copy): (&AttemptRecord, usize),
+        made: &AttemptRecord,
+        copy: usize,
         faults: &Injected,
         baseline: &Baseline,
         view: &View<'_>,
     ) {
-        let (now, steps) = (view.now, &view.steps[view.steps.len() - new..]);
+        let now = view.now;
+        let steps = &view.steps[view.steps.len() - new..];
+        let has_step =
+            |other: usize| steps.iter().any(|it| it.copy == other && !it.kind.request.is_ping);
         let is_rival = |other: usize| {
-            other != copy
-                && (view.lock.copies[other].state != State::Idle
-                    || steps.iter().any(|it| it.copy == other && !it.kind.request.is_ping))
+            other != copy && (view.lock.copies[other].state != State::Idle || has_step(other))
         };
         self.has_rival |= now <= faults.over && view.running().any(is_rival);
         self.has_rival_held |=
             now <= faults.begins + made.size && view.lock.holders().iter().any(|it| *it != copy);
         self.is_outdated |= (0..new).any(|later| {
             let past = &view.steps[..view.steps.len() - later];
-            relies_on_old_answer(past, (&made.attempt, copy), faults.begins, baseline)
+            relies_on_old_answer(past, &made.attempt, copy, faults.begins, baseline)
         });
+        // `have_resumed_sessions` gives the reason for the third.
         if now > faults.back && now < faults.back + baseline.facts.lease.unwrap_or_default() / 3 {
             let answers = steps
                 .iter()
                 .filter(|it| it.kind.phase == Phase::Coming && !it.kind.request.is_of_shop);
             self.reconnected.extend(answers.map(|it| it.copy));
         }
+        let is_on_half = 2 * view.lock.servers_with_lock >= baseline.facts.servers.len();
         let others_keep_it = baseline.facts.has(Need::IndependentServers)
             && made.attempt.row.act != Act::Pause
-            && (!view.lock.is_held()
-                || 2 * view.lock.servers_with_lock >= baseline.facts.servers.len());
+            && (!view.lock.is_held() || is_on_half);
         self.is_unprotected |=
             unprotected(&view.lock, baseline) > self.unprotected_before && !others_keep_it;
     }
 
-    /// A new leader gives each session its whole time-out again. If all copies are back within a third of it, the order
-    /// of their reconnects does not matter.
+    /// A new leader gives each session its whole time-out again.
+    /// If all copies are back within a third of it, the order of their reconnects does not matter.
     fn have_resumed_sessions(&self, baseline: &Baseline, view: &View<'_>) -> bool {
         baseline.facts.leader_event.is_some()
             && view.lock.lost_sessions == self.lost_sessions_before
@@ -105,20 +113,14 @@ impl Danger {
         view: &View<'_>,
     ) -> Option<NearMiss> {
         let has_tokens = view.lock.has_tokens && !baseline.has_unfenced_order;
-        let attempt @ Attempt { row, moment, .. } = &made.attempt;
         if made.aftermath.has_overlap {
             None
-        } else if attempt.pairs.is_some() {
+        } else if made.attempt.pairs.is_some() {
             // Only the last statement of a run may go alone.
             (baseline.has_rare_rivals() && later_waits > made.pairs).then_some(NearMiss::Unrivalled)
         } else if self.is_unprotected {
             Some(NearMiss::Unprotected)
-        } else if row.act == Act::LateWrite
-            && attempt.kills_copy()
-            && moment.is_before_write()
-            && !has_tokens
-            && matches!(baseline.expiry, Expiry::After(lease) if baseline.silence + made.size >= lease)
-        {
+        } else if !has_tokens && may_outlast_lease(made, baseline) {
             Some(NearMiss::Outlasting)
         } else if let Some(race) = self.releases.race
             && !may_replace_master(made, baseline)
@@ -128,21 +130,38 @@ impl Danger {
         } else if self.is_outdated && !self.have_resumed_sessions(baseline, view) {
             Some(NearMiss::Outdated)
         } else {
-            let may_be_alone =
-                baseline.has_rare_rivals() || baseline.writes.is_some() || baseline.has_load;
-            let is_alone = may_be_alone && !self.has_rival && !baseline.is_scheduled;
-            let is_untaken =
-                baseline.is_outside_hold(moment) && !self.has_rival_held && !baseline.is_scheduled;
-            let has_stopped = matches!(row.act, Act::Pause | Act::SlowDisk);
-            (has_stopped && (is_alone || is_untaken) && !moment.is_before_last_write())
-                .then_some(NearMiss::Unrivalled)
+            self.has_lacked_rival(&made.attempt, baseline).then_some(NearMiss::Unrivalled)
         }
+    }
+
+    /// Whether a copy has stopped, and no rival has used that time.
+    fn has_lacked_rival(&self, attempt: &Attempt, baseline: &Baseline) -> bool {
+        let Attempt { row, moment, .. } = attempt;
+        let has_stopped = matches!(row.act, Act::Pause | Act::SlowDisk);
+        if !has_stopped || baseline.is_scheduled || moment.is_before_last_write() {
+            return false;
+        }
+        let may_be_alone =
+            baseline.has_rare_rivals() || baseline.writes.is_some() || baseline.has_load;
+        let is_alone = may_be_alone && !self.has_rival;
+        let is_untaken = baseline.is_outside_hold(moment) && !self.has_rival_held;
+        is_alone || is_untaken
     }
 }
 
+/// Whether the late write of a killed copy can arrive after the end of its lease.
+fn may_outlast_lease(made: &AttemptRecord, baseline: &Baseline) -> bool {
+    let Expiry::After(lease) = baseline.expiry else { return false };
+    let attempt = &made.attempt;
+    let delays_write = attempt.row.act == Act::LateWrite && attempt.moment.is_before_write();
+    delays_write && attempt.kills_copy() && baseline.silence + made.size >= lease
+}
+
+/// Whether the last step rests on an answer whose lease may be over. The fault has hit `copy`.
 fn relies_on_old_answer(
     steps: &[Step],
-    (attempt, copy): (&Attempt, usize),
+    attempt: &Attempt,
+    copy: usize,
     begins: SimTime,
     baseline: &Baseline,
 ) -> bool {

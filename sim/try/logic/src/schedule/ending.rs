@@ -1,4 +1,10 @@
-//! Decides when a run is over.
+//! Decides when a run is over. [`Schedule`] finds a reason to end it, and [`Ending`] then lets the
+//! holders finish their work.
+//!
+//! Take a named fault and a lease of 2 s. The run goes on for 13 s after the fault, so that a stuck
+//! lock can show. It then waits for the release of the copy that has the lock at that time.
+//!
+//! A run cannot show harm that comes later than that.
 
 use std::time::Duration;
 
@@ -30,10 +36,12 @@ const REQUESTS_OF_LEADER: usize = 6;
 /// A service may work on for this long after its load has ended.
 const AFTER_LOAD: Duration = Duration::from_secs(60);
 
-/// The jobs of a program rest so often in the run without faults. That shows whether their work goes on.
+/// The jobs of a program rest so often in the run without faults.
+/// That shows whether their work goes on.
 const RESTS: u32 = 4;
 
-/// A run ends if no moment comes within so many grants. The next run has the moments of the copies' start.
+/// A run ends if no moment comes within so many grants.
+/// The next run has the moments of the copies' start.
 const MOST_IDLE_GRANTS: u32 = 30;
 
 /// A run without faults lasts for this many grants. Two holders have then finished their work.
@@ -66,7 +74,8 @@ impl Idle {
     }
 
     pub const fn start_again(&mut self, now: SimTime) {
-        (self.since, self.grants) = (Some(now), 0);
+        self.since = Some(now);
+        self.grants = 0;
     }
 
     fn length(&self, now: SimTime) -> Duration {
@@ -91,19 +100,37 @@ pub struct Schedule<'s> {
     pub idle: &'s Idle,
 }
 
-/// The time in which the holders finish their work. Its harm shows only with their writes.
+/// The time in which the holders finish their work. Only their writes show the harm of a fault.
 struct Closing {
     reason: End,
     since: SimTime,
     until: SimTime,
     /// The holders that have not finished.
     holders: Vec<usize>,
-    /// Whether no other copy gets the lock any more. A copy that is killed between two writes would leave data that the
-    /// user's check calls lost.
+    /// Whether no other copy gets the lock any more.
+    /// A copy that is killed between two writes would leave data that the user's check calls lost.
     is_last: bool,
     last_held: SimTime,
     /// The number of steps that it has seen.
     seen: usize,
+}
+
+impl Closing {
+    /// Follows the new steps. A holder has finished when it releases, or begins a new hold.
+    fn follow(&mut self, holders: &[usize], view: &View<'_>) {
+        let new = &view.steps[std::mem::replace(&mut self.seen, view.steps.len())..];
+        self.holders.retain(|copy| {
+            holders.contains(copy)
+                && !new.iter().any(|it| it.copy == *copy && it.kind.phase == Phase::Start)
+        });
+        let has_job = new.iter().any(|step| {
+            step.kind.request.statement.is_some()
+                && view.observations.statements.has_written(step.copy)
+        });
+        if !holders.is_empty() || has_job {
+            self.last_held = view.now;
+        }
+    }
 }
 
 pub struct Ending {
@@ -130,15 +157,17 @@ impl Ending {
 
     /// Returns why the run is over, if it is.
     pub fn end(&mut self, schedule: &Schedule<'_>, view: &View<'_>) -> Option<End> {
-        let (now, holders, is_verified) =
-            (view.now, view.lock.holders(), schedule.settings.has_verify);
+        let now = view.now;
+        let holders = view.lock.holders();
+        let is_verified = schedule.settings.has_verify;
         if self.closing.is_none() {
             let is_cut = schedule.plan.ends_at.is_some_and(|at| now >= at);
             let reason =
                 if is_cut { End::Calm } else { schedule.with_load(schedule.reason(view), view)? };
             let is_forced =
                 reason == End::Full || reason == End::Limit && schedule.bounds.is_fixed();
-            if reason == End::AllEnded && view.load.is_none() || is_forced && !is_verified {
+            let has_no_work = reason == End::AllEnded && view.load.is_none();
+            if has_no_work || (is_forced && !is_verified) {
                 return Some(reason);
             }
             let time = if is_forced { LAST_WORK } else { self.time_to_finish(schedule, view) };
@@ -153,18 +182,9 @@ impl Ending {
             });
         }
         let closing = self.closing.as_mut()?;
-        let new = &view.steps[std::mem::replace(&mut closing.seen, view.steps.len())..];
-        closing.holders.retain(|copy| {
-            holders.contains(copy)
-                && !new.iter().any(|it| it.copy == *copy && it.kind.phase == Phase::Start)
-        });
-        let has_job = new.iter().any(|it| {
-            it.kind.request.statement.is_some() && view.observations.statements.has_written(it.copy)
-        });
-        if !holders.is_empty() || has_job {
-            closing.last_held = now;
-        }
-        // The other copies get their answers until then. They might take a long silence for an outage.
+        closing.follow(&holders, view);
+        // The other copies get their answers until then.
+        // They might take a long silence for an outage.
         closing.is_last |= is_verified
             && !schedule.plan.keeps_copies
             && (closing.holders.is_empty() || schedule.plan.ends_at.is_some());
@@ -172,7 +192,8 @@ impl Ending {
             true => now.saturating_since(closing.last_held) >= QUIET,
             false => closing.holders.is_empty(),
         };
-        if is_finished || view.memory > MOST_MEMORY + MOST_MEMORY / 2 || now >= closing.until {
+        let is_overfull = view.memory > MOST_MEMORY + MOST_MEMORY / 2;
+        if is_finished || is_overfull || now >= closing.until {
             return Some(closing.reason);
         }
         let grace = if is_verified { LAST_WORK } else { Duration::ZERO };
@@ -208,17 +229,14 @@ impl Schedule<'_> {
             + work
     }
 
-    /// Whether rounds may follow, and the jobs come so seldom that the run has shown too few of them.
+    /// Whether rounds may follow, and the jobs come so seldom that the run has shown too few of
+    /// them.
     fn awaits_jobs(&self, view: &View<'_>) -> bool {
-        let (settings, seen) = (self.settings, view.observations);
+        let seen = view.observations;
         let has_holds = self.plan.reading.infers_holds || seen.lines.has_any || seen.shop.is_used;
-        if !self.plan.is_for_rounds
-            || has_holds
-            || !settings.has_verify
-            || settings.has_load
-            || self.bounds.is_fixed()
-            || self.time == Time::Real
-        {
+        let may_have_rounds =
+            self.plan.is_for_rounds && self.settings.has_verify && self.time != Time::Real;
+        if !may_have_rounds || has_holds || self.settings.has_load || self.bounds.is_fixed() {
             return false;
         }
         let requests = view
@@ -232,24 +250,16 @@ impl Schedule<'_> {
         view.now < times[0] + (RESTS * rest + rest / 2).min(LONGEST_LEASE)
     }
 
+    /// Returns why the run should end now, if it should.
     fn reason(&self, view: &View<'_>) -> Option<End> {
-        let (now, baseline) = (view.now, self.plan.series().map(|it| &*it.baseline));
-        // A copy that a fault has killed starts again.
-        let is_gone = |process: &Process| match (process, self.active.filter(|_| self.is_of_search))
-        {
-            (Process::Runs | Process::Restarts, _) => false,
-            (_, Some(active)) => now > active.faults.over,
-            (process, None) => *process == Process::Ended,
-        };
-        if view.processes.iter().all(is_gone) {
+        let baseline = self.plan.series().map(|it| &*it.baseline);
+        if self.have_all_ended(view) {
             return Some(End::AllEnded);
         }
         let has_own_end =
             self.is_of_search && (baseline.is_some() || view.observations.contention.grants > 0);
-        if (!has_own_end && !self.may_hang(view) || self.bounds.is_fixed())
-            && now >= self.deadline(view)
-            && !self.awaits_jobs(view)
-        {
+        let has_deadline = (!has_own_end && !self.may_hang(view)) || self.bounds.is_fixed();
+        if has_deadline && view.now >= self.deadline(view) && !self.awaits_jobs(view) {
             return Some(End::Limit);
         }
         if view.memory > MOST_MEMORY {
@@ -263,12 +273,25 @@ impl Schedule<'_> {
         (is_over && !self.may_hang(view)).then_some(End::Calm)
     }
 
-    /// Only a long standstill shows that a holder will never finish. Outside of a search, `--max-wait` judges a hold.
+    fn have_all_ended(&self, view: &View<'_>) -> bool {
+        let of_search = self.active.filter(|_| self.is_of_search);
+        view.processes.iter().all(|process| match (process, of_search) {
+            (Process::Runs | Process::Restarts, _) => false,
+            // A copy that a fault has killed starts again.
+            (_, Some(active)) => view.now > active.faults.over,
+            (_, None) => *process == Process::Ended,
+        })
+    }
+
+    /// Only a long standstill shows that a holder will never finish.
+    /// Outside of a search, `--max-wait` judges a hold.
     fn may_hang(&self, view: &View<'_>) -> bool {
         let is_unjudged = self.is_of_search || self.plan.reading.infers_jobs;
         let is_undisturbed = self.made.is_empty() && self.plan.series().is_none();
-        let standstill =
-            view.observations.standstill(&view.lock).map(|it| view.now.saturating_since(it.1));
+        let standstill = view
+            .observations
+            .standstill(&view.lock)
+            .map(|(_, since)| view.now.saturating_since(since));
         is_unjudged
             && is_undisturbed
             && self.time == Time::Virtual
@@ -279,32 +302,35 @@ impl Schedule<'_> {
         self.bounds.aftermath(view.lock.lease().map(|it| it.min(LONGEST_LEASE)))
     }
 
+    /// Whether a run without faults has lasted for long enough.
     fn has_shown_baseline(&self, view: &View<'_>) -> bool {
-        let (Idle { grants, orders, last_served, .. }, enough) = (*self.idle, self.aftermath(view));
+        let Idle { grants, orders, last_served, .. } = *self.idle;
+        let enough = self.aftermath(view);
         let idle = self.idle.length(view.now);
         let is_stuck = view.now > last_served + enough.max(ROLE) + enough;
         let is_role = grants == 1 && orders >= ORDERS_OF_LEADER && idle > ROLE;
         let has_rested =
             || !self.plan.reading.infers_jobs || idle > RESTS * longest_rest(view.steps);
-        idle > enough && (grants >= FEWEST_GRANTS || is_role) && has_rested()
-            || is_stuck
-            || view.is_half_full()
-            || idle > LONGEST_LEASE * grants.max(1)
+        let has_shown_work = idle > enough && (grants >= FEWEST_GRANTS || is_role) && has_rested();
+        let are_grants_too_rare = idle > LONGEST_LEASE * grants.max(1);
+        has_shown_work || is_stuck || view.is_half_full() || are_grants_too_rare
     }
 
     /// Whether a series has no attempt left whose moment may still come.
     fn has_no_moment(&self, baseline: &Baseline, view: &View<'_>) -> bool {
-        let (idle, enough, round) =
-            (self.idle.length(view.now), self.aftermath(view), baseline.facts.round);
+        let idle = self.idle.length(view.now);
+        let enough = self.aftermath(view);
+        let round = baseline.facts.round;
         let (grants, length) = match self.made.is_empty() {
             true => (baseline.grants, baseline.length),
             false if baseline.facts.is_role => (0, baseline.length.min(enough)),
             false => (baseline.grants.min(MOST_IDLE_GRANTS), baseline.length),
         };
         // A copy that never sleeps has many grants between two requests of its rival.
-        let has_none = !self.has_more
-            || self.idle.grants > grants.saturating_add(FEWEST_GRANTS) && idle > 2 * round
-            || idle > length + 3 * round + baseline.hold.min(length);
+        let are_grants_used_up =
+            || self.idle.grants > grants.saturating_add(FEWEST_GRANTS) && idle > 2 * round;
+        let is_time_used_up = || idle > length + 3 * round + baseline.hold.min(length);
+        let has_none = !self.has_more || are_grants_used_up() || is_time_used_up();
         // The user's check may expect that the copies have done as much work as without faults.
         let all = baseline.grants.saturating_add(FEWEST_GRANTS);
         let has_worked = !self.settings.has_verify
@@ -315,7 +341,9 @@ impl Schedule<'_> {
 
     /// Whether all named faults are over, and the copies have worked for long enough since.
     fn has_shown_aftermath(&self, view: &View<'_>) -> Option<bool> {
-        let (now, lock, seen) = (view.now, &view.lock, &view.observations.contention);
+        let now = view.now;
+        let lock = &view.lock;
+        let seen = &view.observations.contention;
         let since = self.idle.since.filter(|_| !self.has_more && self.active.is_none())?;
         let enough = self.bounds.aftermath(lock.lease());
         // The other copies may take longer to start than the first.
@@ -324,7 +352,8 @@ impl Schedule<'_> {
             || self.bounds.max_wait(kept(self.made, lock.lease(), now), usual_hold(view.steps));
         let wait = now.saturating_since(lock.waits_since().unwrap_or(now));
         let is_waiting = wait > SHORT_WAIT && most().is_none_or(|most| wait <= most);
-        // A lock can get stuck long after the last fault. The copies then have to wait long enough for a verdict.
+        // A lock can get stuck long after the last fault.
+        // The copies then have to wait long enough for a verdict.
         let may_be_stuck = !lock.is_held() && !wait.is_zero() && now <= seen.last_release + enough;
         let goes_on = is_alone || may_be_stuck || is_waiting && lock.is_held();
         Some(now > since.max(seen.first_grant?) + enough && !goes_on && !self.awaits_victim(view))
@@ -335,20 +364,23 @@ impl Schedule<'_> {
         self.usual_hold.unwrap_or_default().saturating_mul(2 * self.settings.copies.len() as u32)
     }
 
-    /// A fault can leave harm in its copy, such as a watchdog that has stopped. That shows in the copy's next hold.
+    /// A fault can leave harm in its copy, such as a watchdog that has stopped.
+    /// That shows in the copy's next hold.
     fn awaits_victim(&self, view: &View<'_>) -> bool {
         self.made.iter().any(|made| {
-            let (copy, ended) = (view.steps[made.step].copy, made.ended.unwrap_or(view.now));
-            let later = view.steps.iter().rev().take_while(|it| it.at > ended);
+            let copy = view.steps[made.step].copy;
+            let ended = made.ended.unwrap_or(view.now);
+            let mut later = view.steps.iter().rev().take_while(|it| it.at > ended);
             view.now < ended + self.two_rounds()
                 && view.processes[copy] == Process::Runs
-                && !later.into_iter().any(|it| it.copy == copy && it.kind.phase == Phase::Start)
+                && !later.any(|it| it.copy == copy && it.kind.phase == Phase::Start)
         })
     }
 
     /// A run with a load ends when the load has ended and the faults are over.
     fn with_load(&self, reason: Option<End>, view: &View<'_>) -> Option<End> {
-        let (Some(load), now) = (view.load, view.now) else { return reason };
+        let Some(load) = view.load else { return reason };
+        let now = view.now;
         let are_over =
             self.active.is_none_or(|it| self.is_of_search && now > it.faults.over + QUIET);
         let last_grant = view.observations.contention.last_grant;

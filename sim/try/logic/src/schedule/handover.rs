@@ -1,4 +1,10 @@
 //! Follows the rivals while the first fault of an attempt waits for them, and says when it ends.
+//!
+//! For example, copy 1 is paused, its lease ends, and copy 2 gets the lock. `Until::RivalWorks`
+//! ends the pause when copy 2 reads the stock. `Until::RivalIsDone` ends it after the order.
+//!
+//! No rival may ever get the lock. A planned fault then ends at its size, and a named one when
+//! [`Successors::has_waited`] says so.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -11,7 +17,7 @@ use fencepost_world::SimTime;
 use super::view::{Activity, View};
 use crate::bounds::{Bounds, SHOWS_WITHIN, SLOW_RIVAL};
 use crate::log::AttemptRecord;
-use crate::plan::{Baseline, Orders, Trigger, Until};
+use crate::plan::{Attempt, Baseline, Orders, Trigger, Until};
 use crate::step::Step;
 
 /// A named fault waits at least for this long for the work of the next holder.
@@ -61,36 +67,19 @@ impl Successors {
             && step.is(Phase::BeforeSending, Purpose::Write)
     }
 
-    /// Returns whether this event ends the fault. `written` has the writes to real servers, if the data is there.
+    /// Returns whether this event ends the fault.
+    /// `written` has the writes to real servers, if the data is there.
     pub fn follow(
         &mut self,
         activity: Activity,
         made: &mut AttemptRecord,
-        (baseline, written): (&Baseline, Option<&Orders>),
+        baseline: &Baseline,
+        written: Option<&Orders>,
         view: &View<'_>,
     ) -> bool {
-        let (until, act, trigger) =
-            (made.attempt.until, made.attempt.row.act, made.attempt.trigger);
-        let is_failover = act == Act::Failover;
-        match activity {
-            Activity::Acquired(copy) if std::mem::take(&mut self.awaits_death) => {
-                (self.copy, made.handover.wanted) = (copy, None);
-            }
-            // The old master grants the lock until it learns of the failover.
-            Activity::Acquired(_) if is_failover && view.lock.home == self.master => {}
-            Activity::Acquired(copy) if self.is_rival(copy, made) => {
-                self.granted.insert(copy);
-                made.handover.granted.get_or_insert(view.now);
-            }
-            // Only real time lets a copy go on after its pause has begun.
-            Activity::Left(copy) if copy == self.copy && act == Act::Pause => {
-                made.handover.is_missed |= made.handover.granted.is_none()
-                    && trigger.is_some_and(|it| it != Trigger::Order);
-            }
-            Activity::Reads(copy) => made.handover.has_read |= self.granted.contains(&copy),
-            Activity::Expired => made.handover.has_expired = true,
-            _ => {}
-        }
+        self.record(activity, made, view);
+        let Attempt { until, row, trigger, .. } = made.attempt;
+        let is_failover = row.act == Act::Failover;
         let is_at_shop = matches!(trigger, Some(Trigger::Read | Trigger::Order));
         let by_rival = match (until, activity, written) {
             (Until::RivalSendsIt, ..) => return false,
@@ -111,9 +100,38 @@ impl Successors {
         made.handover.is_complete
     }
 
-    /// Whether a named fault has waited for long enough. It has no size, since no earlier run has shown the lease.
+    /// Notes what an event shows of the lock's way to a rival.
+    fn record(&mut self, activity: Activity, made: &mut AttemptRecord, view: &View<'_>) {
+        let Attempt { row, trigger, .. } = made.attempt;
+        let is_failover = row.act == Act::Failover;
+        match activity {
+            Activity::Acquired(copy) if std::mem::take(&mut self.awaits_death) => {
+                self.copy = copy;
+                made.handover.wanted = None;
+            }
+            // The old master grants the lock until it learns of the failover.
+            Activity::Acquired(_) if is_failover && view.lock.home == self.master => {}
+            Activity::Acquired(copy) if self.is_rival(copy, made) => {
+                self.granted.insert(copy);
+                made.handover.granted.get_or_insert(view.now);
+            }
+            // Only real time lets a copy go on after its pause has begun.
+            Activity::Left(copy) if copy == self.copy && row.act == Act::Pause => {
+                made.handover.is_missed |= made.handover.granted.is_none()
+                    && trigger.is_some_and(|it| it != Trigger::Order);
+            }
+            Activity::Reads(copy) => made.handover.has_read |= self.granted.contains(&copy),
+            Activity::Expired => made.handover.has_expired = true,
+            _ => {}
+        }
+    }
+
+    /// Whether a named fault has waited for long enough.
+    /// It has no size, since no earlier run has shown the lease.
     pub fn has_waited(&self, made: &mut AttemptRecord, bounds: &Bounds, view: &View<'_>) -> bool {
-        let (now, expiry, lasted) = (view.now, view.lock.expiry, made.length(view.now));
+        let now = view.now;
+        let expiry = view.lock.expiry;
+        let lasted = made.length(now);
         let is_wanted = view.lock.waiting().any(|it| self.is_rival(it, made));
         made.handover.is_wanted = is_wanted;
         made.handover.wanted = made.handover.wanted.or(is_wanted.then_some(now));

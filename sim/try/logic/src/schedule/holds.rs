@@ -1,11 +1,13 @@
-//! Finds the moment for the next named fault: a copy has the lock, and is between its read and its write.
+//! Finds the moment for the next named fault: a holder is between its read and its write.
 //!
-//! The shop shows these two steps. A program with a database of its own does not, so its earlier
-//! holds serve as a sample: how long they took, and how often the copy looked at its lock. If
-//! the user checks that database, a fault comes in several rounds, each at another point of a hold.
+//! The shop shows these two steps. With another database, the moment is only a guess from earlier
+//! holds: how long they took, and how often the copy *looked* at its lock with a command that names
+//! it. If the user checks that database, a fault comes in several rounds. With holds of 200 ms and
+//! the seed 0, a crash comes 100, 20, 180, 60 and 140 ms after a grant.
 //!
-//! After `pause`, the copy goes on when the next holder is done. After `late-write`, it goes on when the next holder has
-//! reached the same point. A look at the lock gets two pauses: until the next holder is done, and until the middle of its work.
+//! After `pause`, the copy goes on when the next holder is done. After `late-write`, it goes on
+//! when the next holder has reached the same point. A look gets two pauses: until the next holder
+//! is done, and until the middle of its work.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
@@ -16,7 +18,8 @@ use super::view::Activity;
 use crate::plan::{MOST_LOOKS, Named, POINTS, Trigger};
 use crate::time::{TICK, Time};
 
-/// Without a sample, a fault begins when a copy has had the lock for this long and has not used the shop.
+/// Without a sample, a fault begins when a copy has had the lock for this long and has not used the
+/// shop.
 const NO_SHOP_REQUEST: Duration = Duration::from_millis(300);
 
 /// A late write waits longer, because it needs a sample more than other faults do.
@@ -28,8 +31,13 @@ const SAMPLES: usize = 9;
 /// The rounds of a fault wait for this many samples, because a busy machine can distort one.
 const FEWEST_SAMPLES: usize = 3;
 
-/// The seed decides which of the first so many grants the first fault hits. The rest of the seed shifts the moments.
+/// The seed decides which of the first so many grants the first fault hits.
+/// The rest of the seed shifts the moments.
 const FIRST_GRANTS: u64 = 4;
+
+/// The seed moves all [`POINTS`] by up to so many thousandths of a hold, in either direction.
+/// That is less than a tenth, so they stay within the hold.
+const MOST_SHIFT: u32 = 90;
 
 /// The last hold of a copy.
 struct Hold {
@@ -43,6 +51,12 @@ struct Hold {
     read: Option<SimTime>,
 }
 
+/// A finished hold that no fault has hit.
+struct Sample {
+    length: Duration,
+    looks: u32,
+}
+
 /// The holds so far.
 #[derive(Default)]
 pub struct Holds {
@@ -53,8 +67,8 @@ pub struct Holds {
     /// The shortest time between a read and its order.
     work: Option<Duration>,
     holds: BTreeMap<usize, Hold>,
-    /// The length of each hold that no fault has hit, and its number of looks.
-    samples: VecDeque<(Duration, u32)>,
+    /// The latest comes first.
+    samples: VecDeque<Sample>,
     /// The number of rounds that the current fault has had.
     round: u32,
     /// Whether the user checks a database after the run.
@@ -78,8 +92,9 @@ impl Holds {
         Self { shift: if time == Time::Virtual { self.shift } else { 0 }, ..self }
     }
 
-    /// Returns how long after a read a fault begins, if not at once. A later pause finds less of the lease left, and can
-    /// follow a check of the lock. Other faults need all the time up to the order to do harm.
+    /// Returns how long after a read a fault begins, if not at once.
+    /// A later pause finds less of the lease left, and can follow a check of the lock.
+    /// Other faults need all the time up to the order to do harm.
     fn after_read(&self, due: Named) -> Option<Duration> {
         let work = self.work.filter(|_| matches!(due, Named::Pause | Named::Crash))?;
         let after = work.saturating_sub(2 * TICK) * self.shift / 100;
@@ -101,7 +116,8 @@ impl Holds {
         self.looks(fault) * if self.tries_points(fault) { 2 } else { 1 }
     }
 
-    /// Follows the events. Returns the copy that the fault `due` should hit now, if this is its moment.
+    /// Follows the events.
+    /// Returns the copy that the fault `due` should hit now, if this is its moment.
     pub fn observe(
         &mut self,
         activity: &[Activity],
@@ -135,6 +151,7 @@ impl Holds {
         events.into_iter().find(fits).or_else(timed)
     }
 
+    /// Notes an event. Returns its copy and its trigger, if a fault can begin at it.
     fn follow(
         &mut self,
         activity: Activity,
@@ -158,24 +175,23 @@ impl Holds {
                 );
                 Some((copy, Trigger::Grant))
             }
-            Activity::Reads(copy) | Activity::Orders(copy) => {
+            Activity::Reads(copy) => {
                 self.uses_shop = true;
                 if let Some(hold) = self.holds.get_mut(&copy) {
-                    let read = std::mem::replace(
-                        &mut hold.read,
-                        (activity == Activity::Reads(copy)).then_some(now),
-                    );
-                    let work = read.filter(|_| activity == Activity::Orders(copy) && !hold.is_hit);
-                    self.work = work
-                        .map(|read| now.saturating_since(read))
-                        .into_iter()
-                        .chain(self.work)
-                        .min();
+                    hold.read = Some(now);
                 }
-                Some((
-                    copy,
-                    if activity == Activity::Reads(copy) { Trigger::Read } else { Trigger::Order },
-                ))
+                Some((copy, Trigger::Read))
+            }
+            Activity::Orders(copy) => {
+                self.uses_shop = true;
+                if let Some(hold) = self.holds.get_mut(&copy)
+                    && let Some(read) = hold.read.take()
+                    && !hold.is_hit
+                {
+                    let work = now.saturating_since(read);
+                    self.work = Some(self.work.map_or(work, |shortest| shortest.min(work)));
+                }
+                Some((copy, Trigger::Order))
             }
             Activity::Looks(copy) => {
                 self.holds.get_mut(&copy)?.looks += 1;
@@ -184,7 +200,8 @@ impl Holds {
             Activity::Left(copy) => {
                 let hold = self.holds.get_mut(&copy)?;
                 if std::mem::take(&mut hold.is_open) && !hold.is_hit {
-                    self.samples.push_front((now.saturating_since(hold.since), hold.looks));
+                    let length = now.saturating_since(hold.since);
+                    self.samples.push_front(Sample { length, looks: hold.looks });
                     self.samples.truncate(SAMPLES);
                 }
                 None
@@ -200,25 +217,36 @@ impl Holds {
             let after = self.after_read(due)?;
             return targets.filter_map(|(copy, hold)| Some((hold.read? + after, *copy))).min();
         }
-        let after = match (due, self.usual_length()) {
-            (Named::MasterDiesReplicaBehind, _) => return None,
-            _ if self.round < self.look_rounds(due) => return None,
-            (_, Some(_)) if self.tries_points(due) && self.samples.len() < FEWEST_SAMPLES => {
-                return None;
-            }
+        let after = self.after_grant(due)?;
+        targets.map(|(copy, hold)| (hold.since + after, *copy)).min()
+    }
+
+    /// Returns how long after a grant a fault begins in a program that does not use the shop.
+    fn after_grant(&self, due: Named) -> Option<Duration> {
+        let awaits_event =
+            due == Named::MasterDiesReplicaBehind || self.round < self.look_rounds(due);
+        if awaits_event {
+            return None;
+        }
+        match (due, self.usual_length()) {
             (_, Some(length)) if self.tries_points(due) => {
-                let point = (self.round - self.look_rounds(due)) as usize;
-                // The points stay a fifth apart, and within the hold.
-                let thousandths =
-                    100 * POINTS[point % POINTS.len()] + (self.shift + 50) % 100 * 18 / 10 - 90;
-                length * thousandths / 1_000
+                (self.samples.len() >= FEWEST_SAMPLES).then(|| self.point_in(length, due))
             }
             // A fault in each hold would leave no sample.
-            (_, None) if self.tries_points(due) && self.has_guessed => return None,
-            (Named::LateWrite, length) => length.map_or(NO_WRITE, |length| length * 3 / 4),
-            (_, length) => length.map_or(NO_SHOP_REQUEST, |length| length / 2),
-        };
-        targets.map(|(copy, hold)| (hold.since + after, *copy)).min()
+            (_, None) if self.tries_points(due) && self.has_guessed => None,
+            (Named::LateWrite, length) => Some(length.map_or(NO_WRITE, |length| length * 3 / 4)),
+            (_, length) => Some(length.map_or(NO_SHOP_REQUEST, |length| length / 2)),
+        }
+    }
+
+    /// Returns the point of the current round in a hold of this length.
+    fn point_in(&self, length: Duration, due: Named) -> Duration {
+        let point = (self.round - self.look_rounds(due)) as usize;
+        let tenths = POINTS[point % POINTS.len()];
+        // A shift of 0 is the middle of the range, and leaves the point where it is.
+        let percent = (self.shift + 50) % 100;
+        let thousandths = 100 * tenths - MOST_SHIFT + 2 * MOST_SHIFT * percent / 100;
+        length * thousandths / 1_000
     }
 
     /// A fault has hit a copy. The next fault waits for a new hold.
@@ -229,8 +257,9 @@ impl Holds {
         self.holds.entry(copy).and_modify(|hold| hold.is_hit = true);
     }
 
-    /// Returns how long after the next grant a copy goes on that a late write stops now. Its write then
-    /// comes between the read and the write of the next holder. `None` if it waits for the release.
+    /// Returns how long after the next grant a copy goes on that a late write stops now.
+    /// Its write then comes between the read and the write of the next holder.
+    /// `None` if it waits for the release.
     pub fn resumes_after(
         &self,
         due: Named,
@@ -267,11 +296,11 @@ impl Holds {
     }
 
     pub fn usual_length(&self) -> Option<Duration> {
-        lower_median(self.samples.iter().map(|(length, _)| *length).collect())
+        lower_median(self.samples.iter().map(|it| it.length).collect())
     }
 
     fn usual_looks(&self) -> u32 {
-        lower_median(self.samples.iter().map(|(_, looks)| *looks).collect()).unwrap_or(0)
+        lower_median(self.samples.iter().map(|it| it.looks).collect()).unwrap_or(0)
     }
 }
 

@@ -1,4 +1,9 @@
-//! Says when each named fault begins: in the next hold, once the one before it is over.
+//! Says when each named fault begins: in the next hold, once the fault before it is over.
+//!
+//! With `--faults pause,crash`, the pause hits a holder after its read. The crash waits for a hold
+//! that begins after the pause. A pause that reaches its copy only after the release comes again.
+//!
+//! These faults need no earlier run. They follow the holds, so none begins in a run without one.
 
 use std::collections::VecDeque;
 
@@ -23,10 +28,12 @@ pub struct InHolds {
     /// The number of rounds that the fault `clock` has had.
     clock_rounds: usize,
     retries: usize,
-    /// The servers that have died for good, and the places of the deaths that would have left too few.
+    /// The servers that have died for good, and the places of the deaths that would have left too
+    /// few.
     dead: Vec<String>,
     left_out: Vec<usize>,
-    /// No grant shows when another shard has its new master. A fault before that could take the majority that elects it.
+    /// No grant shows when another shard has its new master.
+    /// A fault before that could take the majority that elects it.
     spares_servers_until: SimTime,
 }
 
@@ -49,15 +56,18 @@ impl InHolds {
 
     /// Returns the places of the faults that have not begun.
     pub fn unmade(&self) -> Vec<usize> {
-        self.left_out.iter().copied().chain(self.left().map(|it| it.0)).collect()
+        self.left_out.iter().copied().chain(self.left().map(|(entry, _)| entry)).collect()
     }
 
     /// Returns when the next fault begins if no event comes before.
     pub fn next_time(&self) -> Option<SimTime> {
-        Some(self.holds.next_time(self.left.front()?.1)?.0)
+        let (_, named) = self.left.front()?;
+        let (at, _copy) = self.holds.next_time(*named)?;
+        Some(at)
     }
 
-    /// Follows the events. Returns the attempt that begins now, if no other one lasts and its moment has come.
+    /// Follows the events.
+    /// Returns the attempt that begins now, if no other one lasts and its moment has come.
     pub fn next(
         &mut self,
         activity: &[Activity],
@@ -66,11 +76,13 @@ impl InHolds {
         view: &View<'_>,
     ) -> Option<(AttemptRecord, Baseline)> {
         let may_begin = |it: Named| !it.hits_servers() || view.now >= self.spares_servers_until;
-        let due = self.left.front().copied().filter(|it| is_free && may_begin(it.1));
-        let (copy, trigger) = self.holds.observe(activity, due.map(|it| it.1), view.now)?;
-        let (step, (entry, named)) = (view.steps.iter().rposition(|it| it.copy == copy)?, due?);
-        let (mut baseline, mut moment) =
-            (self.baseline(servers, view), Moment::of(&view.steps[step]));
+        let due = self.left.front().copied().filter(|(_, named)| is_free && may_begin(*named));
+        let (copy, trigger) =
+            self.holds.observe(activity, due.map(|(_, named)| named), view.now)?;
+        let (entry, named) = due?;
+        let step = view.steps.iter().rposition(|it| it.copy == copy)?;
+        let mut baseline = self.baseline(servers, view);
+        let mut moment = Moment::of(&view.steps[step]);
         // Another thread of the copy may have sent something since the order.
         moment.kind.request.is_of_shop |= trigger == Trigger::Order;
         let mut attempt = match named {
@@ -122,7 +134,8 @@ impl InHolds {
         Some(victim.to_owned())
     }
 
-    /// Returns what this run has shown so far. A named fault counts the real servers among the lock's servers.
+    /// Returns what this run has shown so far.
+    /// A named fault counts the real servers among the lock's servers.
     fn baseline(&self, servers: &Servers, view: &View<'_>) -> Baseline {
         let home = view.lock.home.clone().or_else(|| view.lock.real_home.clone());
         let mut facts = servers.facts.clone();
@@ -131,11 +144,13 @@ impl InHolds {
         facts.failover_target = servers.failover_targets.iter().cycle().nth(place).cloned();
         facts.shard.clone_from(&facts.servers);
         facts.servers.extend(servers.real.iter().cloned());
-        let (expiry, uses_shop) = (view.lock.expiry, self.holds.uses_shop);
+        let expiry = view.lock.expiry;
+        let uses_shop = self.holds.uses_shop;
         Baseline { facts, home, expiry, uses_shop, ..Baseline::default() }
     }
 
-    /// An attempt is over. Its fault comes again if it has a further round, or if it has come at the wrong moment.
+    /// An attempt is over.
+    /// Its fault comes again if it has a further round, or if it has come at the wrong moment.
     pub fn close(&mut self, made: &mut AttemptRecord, named: Named) {
         let trigger = made.attempt.trigger.unwrap_or(Trigger::Time);
         // A copy that uses the shop may not have read the stock when the time came.

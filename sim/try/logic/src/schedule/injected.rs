@@ -1,4 +1,8 @@
-//! The faults of one attempt, and their times.
+//! Begins the faults of one attempt, and keeps their times.
+//!
+//! A fault of the table can last for ever, but here the next attempt follows in the same run. So
+//! a crashed copy starts again after a second, and a wrong clock ends with its attempt.
+//! This module ends no fault itself. It keeps the ids, so that the attempt can end them.
 
 use std::time::Duration;
 
@@ -20,9 +24,11 @@ const SLOW_PPM: i32 = -500_000;
 
 #[derive(Default)]
 pub struct Injected {
-    /// When the first fault begins, when a server may grant the lock again, and when all faults are over.
+    /// When the first fault begins.
     pub begins: SimTime,
+    /// When a server may grant the lock again.
     pub back: SimTime,
+    /// When all faults are over.
     pub over: SimTime,
     /// The fault that an event ends.
     pub awaiting: Option<FaultId>,
@@ -37,7 +43,8 @@ impl Injected {
         Self { begins, back: begins, over: begins, ..Self::default() }
     }
 
-    /// Begins faults, and returns the first one. The run goes on after the attempt, so few faults last for ever.
+    /// Begins faults, and returns the first one.
+    /// The run goes on after the attempt, so few faults last for ever.
     pub fn add(
         &mut self,
         placed: Placed,
@@ -45,7 +52,8 @@ impl Injected {
         now: SimTime,
         commands: &mut Commands,
     ) -> Option<FaultId> {
-        let (mut first, ends_at_event) = (None, attempt.until != Until::Size);
+        let mut first = None;
+        let ends_at_event = attempt.until != Until::Size;
         self.over = self.over.max(now + placed.over);
         for Fault { start, mut length, mut action } in placed.experiment.faults {
             if let Action::ClockJump { node, by_nanos } = &action
@@ -81,9 +89,10 @@ impl Injected {
         first
     }
 
-    /// TCP waits for at most as long as a cut has lasted. A message that is not there by then has no receiver.
+    /// TCP waits for at most as long as a cut has lasted.
+    /// A message that is not there by then has no receiver.
     pub fn delays_until(&self) -> SimTime {
-        self.over
-            + (self.over.saturating_since(self.begins) + EVERYDAY).min(MAX_RETRANSMISSION_TIMEOUT)
+        let lasted = self.over.saturating_since(self.begins);
+        self.over + (lasted + EVERYDAY).min(MAX_RETRANSMISSION_TIMEOUT)
     }
 }

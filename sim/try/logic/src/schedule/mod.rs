@@ -1,16 +1,25 @@
-//! The one engine for faults. It reads what the runner has seen, and answers with commands.
+//! Decides when each fault begins and ends. The scheduler reads what the runner has seen, and
+//! answers with commands.
+//!
+//! A *copy* is one process of the user's program, and its *rivals* are the other copies. An
+//! *attempt* is one fault at one step of a copy. A *named* fault comes from `--faults`.
 //!
 //! ```text
-//! scheduler   the engine: one attempt at a time
-//! in_holds    when a named fault begins       holds     the holds so far, as a sample
-//! at_moments  when a planned attempt begins   rivals    keeps rivals asleep until then
-//! active      one attempt while it lasts
-//! place       its faults                      injected  their times
-//! handover    when the first one ends         recovery  when the copies have got over them
-//! danger      finds a near miss               outdated, releases  two kinds of it
-//! paused_holder  when a holder with a token goes on
-//! rounds/     plays the rounds of a plan, and needs no lock for that
-//! ending      when the run is over            view      what the runner shows and does
+//! scheduler        makes one attempt at a time; start here
+//! view             what the runner shows, and the commands that it takes
+//! in_holds         when a named fault begins
+//!   holds          the point of a hold at which it begins
+//! at_moments       when a planned attempt begins
+//!   rivals         keeps the rivals asleep until then
+//! active           one attempt while it lasts
+//!   place          its faults
+//!   injected       their times
+//!   handover       when the first fault ends
+//!   paused_holder  when a holder with a token goes on
+//!   recovery       when the copies work as before
+//!   danger         finds a near miss, with `outdated` and `releases`
+//! ending           when the run is over
+//! rounds/          plays the rounds of a plan, and needs no lock for that
 //! ```
 
 mod active;

@@ -1,6 +1,9 @@
 //! Finds a copy that relies on an answer which is older than its lease.
 //!
-//! After an outage, the order in which the copies reconnect decides whether that does harm. One run has only one order.
+//! For example, a copy gets a lease of 5 s, hears nothing from its servers for 6 s, and orders.
+//!
+//! This module cannot say whether that does harm. After an outage, that depends on the order in
+//! which the copies reconnect, and one run has only one order.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -19,26 +22,36 @@ pub fn is_unconfirmed(steps: &[Step], lease: Duration) -> bool {
         && earlier.find(|it| confirms(it)).is_some_and(|it| it.at + lease < last.at)
 }
 
-/// Whether the last step is a grant, and no server has answered the copy for a whole lease since it has joined the
-/// queue. Its place may then be that of a session which is about to end.
+/// Whether the last step is a grant, and no server has answered the copy for a whole lease since it
+/// has joined the queue. Its place may then be that of a session which is about to end.
 pub fn has_old_place(steps: &[Step], lease: Duration) -> bool {
     let Some((last, earlier)) = of_last_copy(steps) else { return false };
-    let mut later = last.at;
+    if last.kind.phase != Phase::Start {
+        return false;
+    }
     // fencepost does not see when a copy begins to wait on a real server.
-    let may_wait = |it: &&Step| match it.kind.state {
-        State::Idle => it.kind.request.statement.is_some(),
+    let may_wait = |step: &&Step| match step.kind.state {
+        State::Idle => step.kind.request.statement.is_some(),
         state => state == State::Waiting,
     };
-    let joins = |it: &Step| it.kind.phase == Phase::Sent && it.kind.request.joins_queue();
-    let mut has_joined = false;
-    last.kind.phase == Phase::Start
-        && earlier
-            .take_while(|it| may_wait(it) && !std::mem::replace(&mut has_joined, joins(it)))
-            .filter(|it| it.kind.phase == Phase::Coming || joins(it))
-            .any(|it| it.at + lease < std::mem::replace(&mut later, it.at))
+    let mut next_answer = last.at;
+    for step in earlier.take_while(may_wait) {
+        let joins = step.kind.phase == Phase::Sent && step.kind.request.joins_queue();
+        if joins || step.kind.phase == Phase::Coming {
+            if step.at + lease < next_answer {
+                return true;
+            }
+            next_answer = step.at;
+        }
+        if joins {
+            break;
+        }
+    }
+    false
 }
 
-/// Whether the last step is a grant for which the copy has asked one of its independent servers a whole lease ago.
+/// Whether the last step is a grant for which the copy has asked one of its independent servers a
+/// whole lease ago.
 pub fn has_old_vote(steps: &[Step], lease: Duration, since: SimTime) -> bool {
     let Some((last, earlier)) = of_last_copy(steps) else { return false };
     let mut servers = BTreeSet::new();
@@ -49,18 +62,20 @@ pub fn has_old_vote(steps: &[Step], lease: Duration, since: SimTime) -> bool {
             .any(|it| it.at + lease < last.at)
 }
 
-/// Whether the last step is a grant that was on its way for longer than `most`, since a fault that began at `since`.
+/// Whether the last step is a grant that was on its way for longer than `most`, since a fault that
+/// began at `since`.
 pub fn is_late_grant(steps: &[Step], most: Duration, since: SimTime) -> bool {
     let Some((last, earlier)) = of_last_copy(steps) else { return false };
     let mut meanwhile = earlier.take_while(|it| it.at > since);
-    last.kind.phase == Phase::Start
+    let is_grant = |it: &Step| it.kind.phase == Phase::Start;
+    let is_fresh_answer = |it: &Step| it.kind.phase == Phase::Coming && it.at > since + most;
+    is_grant(last)
         && since + most < last.at
-        && !meanwhile.any(|it| {
-            it.kind.phase == Phase::Start || it.kind.phase == Phase::Coming && it.at > since + most
-        })
+        && !meanwhile.any(|it| is_grant(it) || is_fresh_answer(it))
 }
 
-/// Returns the last step, and the earlier ones of its copy with the lock's servers. The latest comes first.
+/// Returns the last step, and the earlier ones of its copy with the lock's servers.
+/// The latest comes first.
 fn of_last_copy(steps: &[Step]) -> Option<(&Step, impl Iterator<Item = &Step>)> {
     let (last, earlier) = steps.split_last()?;
     Some((
@@ -77,7 +92,8 @@ mod tests {
     const LEASE: Duration = Duration::from_secs(5);
 
     fn step(copy: usize, seconds: u64, phase: Phase, server: &str) -> Step {
-        let (state, request) = (State::Holding, Request::default());
+        let state = State::Holding;
+        let request = Request::default();
         Step {
             copy,
             at: SimTime::after(Duration::from_secs(seconds)),

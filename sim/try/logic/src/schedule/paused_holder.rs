@@ -1,6 +1,8 @@
 //! Lets a paused holder write in the middle of the next hold.
 //!
-//! A new master can give the holder's token out again. The store accepts both copies only until a third one has the lock.
+//! A new master can give the holder's token out again. The store accepts both copies only until a
+//! third one has the lock. So if the longest hold takes 0.3 s and a rival gets the lock at 5 s, the
+//! holder goes on at 5.15 s. This can only shorten a pause.
 
 use std::time::Duration;
 

@@ -1,4 +1,9 @@
 //! Turns an attempt into faults, with the table's own code. Their times count from now.
+//!
+//! For example, a cut of 0.5 s at a step of copy 2 becomes a partition between the node `buyer-2`
+//! and the nodes `redis` and `buyer-1`.
+//!
+//! A row without a target gives no fault, such as a row that needs replicas on a real server.
 
 use std::time::Duration;
 
@@ -27,23 +32,24 @@ impl Place<'_> {
     fn row(&self, row: &Row, size: Option<Duration>, at: Duration) -> Option<Placed> {
         let Self { attempt, baseline, copies, step, view } = *self;
         // The clock of the lock's server ends a lease, wherever the copy writes.
-        let real = baseline
-            .facts_of_real(step)
-            .filter(|_| !attempt.is_named() && (!is_of_clock(row.act) || baseline.home.is_none()));
+        let hits_lock_clock = is_of_clock(row.act) && baseline.home.is_some();
+        let real = baseline.facts_of_real(step).filter(|_| !attempt.is_named() && !hits_lock_clock);
         if real.is_some() && row.needs.iter().any(|it| !matches!(it, Need::Lease | Need::Renewal)) {
             return None;
         }
         let own = real.as_ref().and_then(|it| it.servers.first().cloned());
-        let (mut facts, client) =
-            (real.unwrap_or_else(|| baseline.facts.clone()), &copies[step.copy]);
+        let mut facts = real.unwrap_or_else(|| baseline.facts.clone());
+        let client = &copies[step.copy];
         // The outage of a quorum hits the first followers.
         facts.shard.sort_by_key(|it| attempt.spares_own_server && Some(it) == step.server.as_ref());
         let rivals = &copies.iter().filter(|it| *it != client).cloned().collect();
-        let home = match attempt {
-            it if it.keeps_server_down() => facts.servers.first(),
+        let home = if attempt.keeps_server_down() {
+            facts.servers.first()
+        } else if attempt.is_named() {
             // A named fault has chosen its server already.
-            it if it.is_named() => None,
-            _ => view.lock.home.as_ref(),
+            None
+        } else {
+            view.lock.home.as_ref()
         };
         let masters = [own.as_ref(), home, baseline.home.as_ref()];
         let master = &masters.into_iter().flatten().chain(&facts.shard).next().cloned();
@@ -109,7 +115,8 @@ impl Place<'_> {
         for node in self.rivals().filter(|_| *new_rival == Some(Arrival::AtFault)) {
             all.push(fault(Duration::ZERO, Some(moment.delay), Action::Crash { node }));
         }
-        // A server ends a silent session and grants its lock at the same moment. The holder need not hear first.
+        // A server ends a silent session and grants its lock at the same moment.
+        // The holder need not hear first.
         if let Some((server, _)) = &moment.kind.request.statement
             && row.act == Act::LateWrite
             && self.baseline.real_lease.is_some()
@@ -123,18 +130,21 @@ impl Place<'_> {
 
     /// Returns the faults of [`Attempt::slow`]. They begin `not_before` from now.
     pub fn at_write(&self, not_before: Duration) -> Vec<Placed> {
-        let (Sum { clock, mut pause, mut late, .. }, baseline) = (self.attempt.slow, self.baseline);
+        let Sum { clock, mut pause, mut late, .. } = self.attempt.slow;
+        let baseline = self.baseline;
         let mut at = not_before;
         if !baseline.uses_shop && baseline.writes.is_none() {
             // fencepost does not see the user's database, so only a pause can make a write late.
             at = at.max(baseline.writes_after.saturating_sub(self.step.held_for));
-            (pause, late) = (pause + late, Duration::ZERO);
+            pause += late;
+            late = Duration::ZERO;
         }
         let servers = Row { target: baseline.facts.clock_servers(), ..SERVER_AHEAD };
-        let rows = [(servers, clock), (PAUSE, pause)].into_iter().filter(|it| !it.1.is_zero());
+        let rows =
+            [(servers, clock), (PAUSE, pause)].into_iter().filter(|(_, size)| !size.is_zero());
         let mut all = Vec::from_iter(rows.filter_map(|(row, size)| self.row(&row, Some(size), at)));
         if !late.is_zero() {
-            let server = self.step.kind.request.statement.as_ref().map(|it| it.0.as_str());
+            let server = self.step.kind.request.statement.as_ref().map(|(name, _)| name.as_str());
             let action = Action::HoldMessage {
                 from: self.copies[self.step.copy].clone(),
                 to: server.unwrap_or("store").to_owned(),

@@ -1,4 +1,9 @@
 //! Says when the copies work as they did before an attempt.
+//!
+//! For example, a pause ends, and two grants follow without a second holder. The next attempt may
+//! then begin. A leader gets no further grants, so its orders count in their place.
+//!
+//! This module sees only grants and writes. It cannot say whether the data is still right.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -21,18 +26,21 @@ const CLEAN_GRANTS: u32 = 2;
 const MOST_GRANTS: u32 = 12;
 
 pub struct Recovery {
-    /// The grants since the faults are over, and those of them since the last overlap. The orders of a leader count too.
+    /// The grants since the faults are over. The orders of a leader count too.
     pub grants: u32,
+    /// Those of them since the last overlap.
     pub clean_grants: u32,
     /// The copies that have got these grants.
     served: BTreeSet<usize>,
     /// See [`Aftermath::kept_for`](crate::log::Aftermath::kept_for).
     pub kept_for: Option<Duration>,
     pub last_change: SimTime,
+    /// The writes since the attempt began, if the data is on a real server.
     pub written: Option<Orders>,
     /// How many more orders the run without faults has placed at the shop.
     orders_left: usize,
-    /// Whether this is the first attempt of its run, so that the copies have all their work before them.
+    /// Whether this is the first attempt of its run, so that the copies have all their work before
+    /// them.
     is_first: bool,
     /// Whether one of RedLock's servers stays down.
     lacks_server: bool,
@@ -53,7 +61,6 @@ impl Recovery {
             kept_for: None,
             last_change: begins,
             written,
-
             orders_left: baseline.orders.saturating_sub(orders.count()),
             is_first,
             lacks_server: made.attempt.keeps_server_down(),
@@ -62,7 +69,8 @@ impl Recovery {
 
     /// A fault has begun or ended, so the earlier grants no longer count.
     pub const fn start_again(&mut self) {
-        (self.grants, self.clean_grants) = (0, 0);
+        self.grants = 0;
+        self.clean_grants = 0;
     }
 
     /// `is_over` says whether all faults are over, and all delayed messages have arrived.
@@ -73,15 +81,17 @@ impl Recovery {
         baseline: &Baseline,
         view: &View<'_>,
     ) {
-        // Without lines, the vote of one server looks like a grant. Only an order shows that the copy had a majority.
+        // Without lines, the vote of one server looks like a grant.
+        // Only an order shows that the copy had a majority.
         let needs_order =
             self.lacks_server && baseline.uses_shop && !view.observations.lines.has_any;
-        if needs_order && !matches!(activity, Activity::Ordered(_)) {
+        let is_order = matches!(activity, Activity::Ordered(_));
+        if needs_order && !is_order {
             return;
         }
         let is_progress = matches!(activity, Activity::Acquired(_))
-            || matches!(activity, Activity::Ordered(_)) && (baseline.facts.is_role || needs_order);
-        if matches!(activity, Activity::Ordered(_)) {
+            || is_order && (baseline.facts.is_role || needs_order);
+        if is_order {
             self.orders_left = self.orders_left.saturating_sub(1);
         }
         if is_progress && is_over {
@@ -99,6 +109,7 @@ impl Recovery {
         }
     }
 
+    /// Whether the faults are over, and the copies work as before.
     pub fn is_done(
         &self,
         made: &AttemptRecord,
@@ -106,12 +117,14 @@ impl Recovery {
         baseline: &Baseline,
         view: &View<'_>,
     ) -> bool {
-        let (now, facts) = (view.now, &baseline.facts);
+        let now = view.now;
+        let facts = &baseline.facts;
         let has_gone_on = self.clean_grants >= CLEAN_GRANTS || self.grants >= MOST_GRANTS;
         if self.written.as_ref().is_some_and(|it| it.last() <= faults.over) {
             return false;
         }
-        // No message shows when a client of a real server looks at its clock. It does so within a lease.
+        // No message shows when a client of a real server looks at its clock.
+        // It does so within a lease.
         if is_of_clock(made.attempt.row.act)
             && baseline.locks_on_real_server()
             && facts.lease.is_some_and(|it| made.size > it / 3 && now < faults.begins + it)
@@ -119,8 +132,8 @@ impl Recovery {
             return false;
         }
         if !facts.is_role {
-            // A queue serves each copy in turn. One that it has left out still repeats a request, and the next
-            // fault would use up its retries.
+            // A queue serves each copy in turn. One that it has left out still repeats a request,
+            // and the next fault would use up its retries.
             let has_straggler = facts.has_sessions
                 && now < faults.over + RECOVERY
                 && view.running().any(|it| !self.served.contains(&it));
@@ -131,10 +144,11 @@ impl Recovery {
         now > faults.over + aftermath && (has_gone_on || !baseline.uses_shop && view.lock.is_held())
     }
 
-    /// Whether the copies have stopped their orders, although they have work left. The judge sees neither the lock of a
-    /// job, nor a holder that keeps its lock and does nothing.
+    /// Whether the copies have stopped their orders, although they have work left.
+    /// The judge sees neither the lock of a job, nor a holder that keeps its lock and does nothing.
     pub fn has_stopped(&self, faults: &Injected, baseline: &Baseline, view: &View<'_>) -> bool {
-        // A holder may have ended an order or two since the faults. The deadline counts from the last of them.
+        // A holder may have ended an order or two since the faults.
+        // The deadline counts from the last of them.
         let has_work = match &self.written {
             Some(written) => {
                 written.have_stopped(if baseline.has_jobs { faults.over } else { view.now })
@@ -142,22 +156,34 @@ impl Recovery {
             None => self.orders_left > 1,
         };
         if self.lacks_server {
-            // A copy that fails at the first server sends nothing, so its wait does not show.
-            let grants = view.steps.last().map_or(0, |it| it.grants);
-            let has_holds_left =
-                !baseline.uses_shop && self.written.is_none() && grants + 1 < baseline.grants;
-            let is_wanted = view.observations.lines.has_any
-                && !view.lock.is_held()
-                && view.lock.waits_since().is_some_and(|it| view.now > it + RECOVERY);
-            // No run waits for the end of a longer lease.
-            return !matches!(baseline.expiry, Expiry::After(it) if it > LONGEST_LEASE)
-                && (is_wanted || self.is_first && (has_work || has_holds_left));
+            return self.has_stopped_without_server(has_work, baseline, view);
         }
         let is_kept = view.lock.is_held() && view.lock.waits_since().is_some();
         self.is_first && has_work && (baseline.has_jobs || is_kept)
     }
 
-    /// Whether a copy has taken all grants with a lock that it has failed to free, while a rival waits.
+    /// Whether the copies have stopped while one of RedLock's servers stays down.
+    fn has_stopped_without_server(
+        &self,
+        has_work: bool,
+        baseline: &Baseline,
+        view: &View<'_>,
+    ) -> bool {
+        // A copy that fails at the first server sends nothing, so its wait does not show.
+        let grants = view.steps.last().map_or(0, |it| it.grants);
+        let has_holds_left =
+            !baseline.uses_shop && self.written.is_none() && grants + 1 < baseline.grants;
+        let leaves_work = self.is_first && (has_work || has_holds_left);
+        let is_wanted = view.observations.lines.has_any
+            && !view.lock.is_held()
+            && view.lock.waits_since().is_some_and(|it| view.now > it + RECOVERY);
+        // No run waits for the end of a longer lease.
+        let is_lease_too_long = matches!(baseline.expiry, Expiry::After(it) if it > LONGEST_LEASE);
+        !is_lease_too_long && (is_wanted || leaves_work)
+    }
+
+    /// Whether a copy has taken all grants with a lock that it has failed to free, while a rival
+    /// waits.
     pub fn is_locked_out(&self, view: &View<'_>) -> bool {
         let has_rival = view.lock.waiting().any(|it| !self.served.contains(&it));
         self.grants >= MOST_GRANTS && self.served.len() == 1 && has_rival && self.kept_for.is_some()

@@ -1,7 +1,12 @@
 //! Finds a release that the next request of its copy can overtake.
 //!
-//! If both name the same owner, the late release frees the new grant. That needs a rival that leaves in between, which
-//! few runs have.
+//! ```text
+//! connection 1  EVAL (release, owner a)  a cut delays it
+//! connection 2  SET lock a NX            it can arrive first
+//! ```
+//!
+//! Both name the same owner, so the late release would free the new grant. That needs a rival that
+//! leaves in between, which few runs have. So this module finds only the risk, and not the harm.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -55,17 +60,22 @@ impl LateReleases {
         self.delayed.iter().filter_map(|id| commands.get(*id)).collect()
     }
 
-    /// A copy has closed the connection of a request that can still come within `left`. Chance decides whether the copy
-    /// asks in time in this run, so its earlier requests count.
+    /// A copy has closed the connection of a request that can still come within `left`.
+    /// Chance decides whether the copy asks in time in this run, so its earlier requests count.
     fn abandon(&mut self, late: &LockCommand, left: Duration, commands: &LockCommands) {
         if self.race > Some(Race::Behind) || !commands.releases(late) {
             return;
         }
         let mut releases = BTreeMap::new();
-        for sent in commands.all.iter().filter(|it| it.link.1 == late.link.1) {
+        let (_, late_server) = late.link;
+        for sent in &commands.all {
+            let (copy, server) = sent.link;
+            if server != late_server {
+                continue;
+            }
             if commands.releases(sent) {
-                releases.insert(sent.link.0, sent);
-            } else if let Some(release) = releases.get(&sent.link.0)
+                releases.insert(copy, sent);
+            } else if let Some(release) = releases.get(&copy)
                 && commands.asks(sent)
                 && release.would_free(sent)
                 && sent.at <= release.at + left
@@ -89,7 +99,8 @@ impl LateReleases {
         pool.extend(waiting.iter().filter(|it| it.names_lock).map(|it| it.connection));
         for late in waiting.into_iter().filter(|it| commands.releases(it) && it.would_free(sent)) {
             let beside = (sent.connection != late.connection).then_some(Race::Beside(late.id));
-            self.race = self.race.max(beside.or((pool.len() > 1).then_some(Race::Behind)));
+            let behind = (pool.len() > 1).then_some(Race::Behind);
+            self.race = self.race.max(beside.or(behind));
             self.behind.get_or_insert([late.at, sent.at]);
         }
     }

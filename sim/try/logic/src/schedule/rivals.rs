@@ -1,6 +1,9 @@
 //! Lets rivals come at the moment of a fault, if they seldom ask for the lock by themselves.
 //!
-//! A rival that sleeps is stopped until its sleep is over. It then asks as soon as it runs again.
+//! A rival that asks every 2 s would mostly miss a pause of 50 ms. So it is stopped in its sleep,
+//! for 2 s at least. It runs again when the pause begins, and then asks at once.
+//!
+//! fencepost does not see the sleep itself. It takes a silent copy without the lock for asleep.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -20,7 +23,12 @@ const ASLEEP: Duration = Duration::from_millis(500);
 #[derive(Default)]
 pub struct Rivals {
     last_steps: BTreeMap<usize, SimTime>,
-    stopped: BTreeMap<usize, (FaultId, SimTime)>,
+    stopped: BTreeMap<usize, Stop>,
+}
+
+struct Stop {
+    pause: FaultId,
+    since: SimTime,
 }
 
 impl Rivals {
@@ -30,19 +38,17 @@ impl Rivals {
 
     /// Stops the copies that sleep, apart from one. Returns whether it has stopped any.
     pub fn stop(&mut self, copies: &[String], view: &View<'_>, commands: &mut Commands) -> bool {
-        let (now, before) = (view.now, self.stopped.len());
+        let now = view.now;
+        let before = self.stopped.len();
         for copy in view.running().skip(1) {
-            let is_asleep =
-                now.saturating_since(*self.last_steps.entry(copy).or_insert(now)) >= ASLEEP;
-            if is_asleep
-                && !view.lock.holds(copy)
-                && !view.lock.owns(copy)
-                && !self.stopped.contains_key(&copy)
-                && !view.waits_in_server(copy)
-            {
+            let last_step = *self.last_steps.entry(copy).or_insert(now);
+            let is_asleep = now.saturating_since(last_step) >= ASLEEP;
+            let may_have_lock =
+                || view.lock.holds(copy) || view.lock.owns(copy) || view.waits_in_server(copy);
+            if is_asleep && !self.stopped.contains_key(&copy) && !may_have_lock() {
                 let pause =
                     fault(Duration::ZERO, Some(OPEN), Action::Pause { node: copies[copy].clone() });
-                self.stopped.insert(copy, (commands.begin(pause), now));
+                self.stopped.insert(copy, Stop { pause: commands.begin(pause), since: now });
             }
         }
         self.stopped.len() > before
@@ -50,11 +56,11 @@ impl Rivals {
 
     /// Whether the stopped copies would have woken up by now.
     pub fn are_ready(&self, longest_sleep: Duration, now: SimTime) -> bool {
-        !self.stopped.is_empty() && self.stopped.values().all(|it| it.1 + longest_sleep <= now)
+        !self.stopped.is_empty() && self.stopped.values().all(|it| it.since + longest_sleep <= now)
     }
 
     /// Lets them run again.
     pub fn let_come(&mut self, commands: &mut Commands) {
-        std::mem::take(&mut self.stopped).values().for_each(|it| commands.end(it.0));
+        std::mem::take(&mut self.stopped).values().for_each(|it| commands.end(it.pause));
     }
 }

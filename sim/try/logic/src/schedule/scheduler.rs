@@ -1,4 +1,10 @@
 //! Makes the attempts of a plan, one at a time.
+//!
+//! The runner calls [`Scheduler::turn`] with the new events, and carries out the commands. For
+//! example, one turn shows that copy 1 reads the stock, and the scheduler begins a pause. A later
+//! turn shows the order of copy 2, and the scheduler ends that pause.
+//!
+//! The scheduler knows no socket, process or real clock, and does not judge the run.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -27,6 +33,26 @@ enum Source<'p> {
     AtMoments(AtMoments<'p>),
     /// The run shows the moments of a later one.
     None,
+}
+
+impl Source<'_> {
+    /// Tells the source that an attempt is over.
+    fn close(
+        &mut self,
+        made: &mut AttemptRecord,
+        plan: &Plan,
+        settings: &Settings,
+        view: &View<'_>,
+    ) {
+        match self {
+            Self::InHolds(source) => {
+                let named = plan.named()[made.entry];
+                source.close(made, named);
+            }
+            Self::AtMoments(source) => source.close(made, settings, view),
+            Self::None => {}
+        }
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -83,7 +109,8 @@ impl<'p> Scheduler<'p> {
         }
     }
 
-    /// Follows the events, and begins or ends an attempt. Returns whether a fault has begun or ended.
+    /// Follows the events, and begins or ends an attempt.
+    /// Returns whether a fault has begun or ended.
     pub fn turn(&mut self, activity: &[Activity], transits: &[Transit], view: &View<'_>) -> bool {
         if let Some(rounds) = &mut self.rounds {
             rounds.turn(view, &mut self.commands);
@@ -94,9 +121,10 @@ impl<'p> Scheduler<'p> {
             return false;
         }
         self.idle.follow(activity, view);
-        let (first, was_free) =
-            (std::mem::replace(&mut self.seen, view.steps.len()), self.active.is_none());
-        let (settings, copies) = (self.settings, &self.settings.copies[..]);
+        let first = std::mem::replace(&mut self.seen, view.steps.len());
+        let was_free = self.active.is_none();
+        let settings = self.settings;
+        let copies = &settings.copies[..];
         let turn = &mut Turn {
             view,
             copies,
@@ -109,23 +137,17 @@ impl<'p> Scheduler<'p> {
             transits.iter().for_each(|it| active.hear(*it, view));
             has_changed = active.turn(activity, view.steps.len() - first, turn);
         }
-        let mut next = match &mut self.source {
+        // The holds need the events of each turn, also while an attempt lasts.
+        let next_named = match &mut self.source {
             Source::InHolds(it) => it.next(activity, was_free, &settings.servers, view),
             _ => None,
         };
         if let Some(Active { mut made, .. }) = self.active.take_if(|it| it.made.ended.is_some()) {
-            match &mut self.source {
-                Source::InHolds(it) => {
-                    let named = self.plan.named()[made.entry];
-                    it.close(&mut made, named);
-                }
-                Source::AtMoments(it) => it.close(&made, settings, view),
-                Source::None => {}
-            }
+            self.source.close(&mut made, self.plan, settings, view);
             self.made.push(made);
             self.idle.start_again(view.now);
         }
-        if let Some((made, baseline)) = next.take() {
+        if let Some((made, baseline)) = next_named {
             self.active = Some(Active::begin(made, Arc::new(baseline), turn));
             has_changed = true;
         }
@@ -135,8 +157,9 @@ impl<'p> Scheduler<'p> {
                 self.active = Some(Active::begin(made, series.baseline.clone(), turn));
                 has_changed = true;
             }
-            let (new, is_free) = (&view.steps[first..], self.active.is_none());
-            has_changed |= source.time_rivals(new, is_free, (copies, view), turn.commands);
+            let new = &view.steps[first..];
+            let is_free = self.active.is_none();
+            has_changed |= source.time_rivals(new, is_free, copies, view, turn.commands);
         }
         has_changed
     }
@@ -186,7 +209,8 @@ impl<'p> Scheduler<'p> {
         Some(&self.active.as_ref()?.made)
     }
 
-    /// Whether a server without power belongs to the case `server-down`. Rounds have no other outage.
+    /// Whether a server without power belongs to the case `server-down`.
+    /// Rounds have no other outage.
     pub fn keeps_server_down(&self) -> bool {
         self.waits().is_some()
             || self.current().or(self.made.last()).is_some_and(|it| it.attempt.keeps_server_down())
@@ -213,7 +237,7 @@ impl<'p> Scheduler<'p> {
     /// Returns the real server that has to stall, and until when.
     pub fn stalled_server(&self) -> Option<(&str, SimTime)> {
         match self.waits() {
-            Some(waits) => waits.stall.as_ref().map(|it| (&*it.0, it.1)),
+            Some(waits) => waits.stall.as_ref().map(|(server, until)| (server.as_str(), *until)),
             None => self.active.as_ref()?.stalled_server(),
         }
     }
@@ -223,7 +247,8 @@ impl<'p> Scheduler<'p> {
         self.active.as_ref().map(Active::shop_interval).unwrap_or_default()
     }
 
-    /// Whether the timers of a copy that goes on after a pause fire before its request goes out. Otherwise it races a rival.
+    /// Whether the timers of a copy that goes on after a pause fire before its request goes out.
+    /// Otherwise it races a rival.
     pub fn lets_timers_fire(&self) -> bool {
         self.active.as_ref().is_some_and(|it| !it.is_race())
     }
@@ -233,18 +258,18 @@ impl<'p> Scheduler<'p> {
         self.ending.admits_only_holders()
     }
 
-    /// `steps` counts those of the run.
+    /// Returns how fast the load may send. `steps` counts those of the run.
     pub fn load_pace(&self, misses_copy: bool, steps: usize, now: SimTime) -> LoadPace {
         match (&self.active, &self.source) {
             _ if self.plan.ends_at.is_some_and(|at| now >= at) => LoadPace::Stopped,
             (None, Source::AtMoments(it)) if misses_copy && it.has_more() => LoadPace::Stopped,
-
             (Some(active), _) if active.has_enough_load(steps, now) => LoadPace::Slow,
             _ => LoadPace::Full,
         }
     }
 
-    /// Returns when a copy starts again that has ended because of a fault. Many leaders exit when they lose their role.
+    /// Returns when a copy starts again that has ended because of a fault.
+    /// Many leaders exit when they lose their role.
     pub fn restart(&mut self, copy: usize, view: &View<'_>) -> Option<SimTime> {
         if let Some(rounds) = &mut self.rounds {
             return rounds.restart(view.now);
@@ -285,9 +310,9 @@ impl<'p> Scheduler<'p> {
                 fencepost_faults::in_words(made.attempt.row.name),
                 lease.unwrap_or_default()
             ),
-            (None, Some(next)) => format!(
+            (None, Some((_, named))) => format!(
                 "{so_far}; waiting for the moment of {}",
-                fencepost_faults::in_words(next.1.name())
+                fencepost_faults::in_words(named.name())
             ),
             (None, None) => format!("{so_far}; no fault is left, and the copies work on"),
         }

@@ -15,8 +15,9 @@ use crate::step::Step;
 /// The history of a run takes no more memory than this.
 pub const MOST_MEMORY: u64 = 64 * 1024 * 1024;
 
-/// The message that a late write names if an event ends it. No message of the world has this name, so the network holds
-/// nothing: it could not let a message go on an event. The store holds the order.
+/// The message that a late write names if an event ends it. No message of the world has this name,
+/// so the network holds nothing: it could not let a message go on an event. The store holds the
+/// order.
 pub const ORDER: &str = "order";
 
 /// The state of a run.
@@ -59,7 +60,8 @@ pub struct Proxied {
 #[derive(Clone, Copy, Debug)]
 pub struct LoadRequest {
     pub copy: usize,
-    /// How many requests the load has sent to this copy before. `None` for one that a probe has added.
+    /// How many requests the load has sent to this copy before.
+    /// `None` for one that a probe has added.
     pub number: Option<usize>,
     pub fingerprint: u64,
     /// The time of its arrival on the load's clock.
@@ -103,7 +105,8 @@ impl View<'_> {
         self.memory > MOST_MEMORY / 2
     }
 
-    /// Whether a real server has not answered the copy's last statement, and so may grant it the lock at any time.
+    /// Whether a real server has not answered the copy's last statement, and so may grant it the
+    /// lock at any time.
     pub fn waits_in_server(&self, copy: usize) -> bool {
         let last = self.steps.iter().rfind(|it| it.copy == copy && !it.kind.request.is_ping);
         last.is_some_and(|it| it.kind.phase == Phase::Sent && it.kind.request.statement.is_some())
@@ -141,7 +144,8 @@ pub enum Transit {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Command {
-    /// The times of the fault count from now. The faults of a run are numbered in the order of these commands.
+    /// The times of the fault count from now.
+    /// The faults of a run are numbered in the order of these commands.
     Begin(Fault),
     End(FaultId),
     /// Sends SIGTERM to this copy.
@@ -149,7 +153,7 @@ pub enum Command {
     /// Drops all further answers on the connection of this unsent request.
     Silence(u64),
     /// Resets one connection of a copy in the place of its next answer.
-    ResetAtAnswer(usize, fencepost_core::machine::ConnectionId),
+    ResetAtAnswer(usize, ConnectionId),
     /// Gives the request of the load at this place to its copy. An earlier answer is dropped.
     Forward(usize),
     /// Gives its answer to the load.

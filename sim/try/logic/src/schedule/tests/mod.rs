@@ -1,7 +1,8 @@
 //! Each test plays a few events to the scheduler, and reads its commands.
+//!
+//! The event `0.3 1 before POST /order` says that at 0.3 s, copy 1 is about to send that request.
 
 mod endings;
-
 mod named;
 mod near_misses;
 mod series;
@@ -24,7 +25,8 @@ fn stage(attempts: &[Attempt], baseline: Baseline) -> Stage<'static> {
     Stage::of(settings(), Plan { stock: 100, ..plan(faults) })
 }
 
-/// Returns one hold for each digit, which is its copy. They come a second apart, from this second on.
+/// Returns one hold for each digit, which is its copy.
+/// They come a second apart, from this second on.
 fn holds(from: usize, copies: &str) -> String {
     let hold = |(at, copy)| {
         format!("\n{at} {copy} acquired / {at}.3 {copy} POST /order / {at}.4 {copy} released\n")

@@ -14,7 +14,8 @@ fn play(faults: &[Named], text: &str) -> Stage<'static> {
 fn on_sentinel(fault: Named) -> Stage<'static> {
     let mut settings = settings();
     let facts = &mut settings.servers.facts;
-    (facts.servers, facts.replaces_after) = (names("redis replica"), Some(ms(5_000)));
+    facts.servers = names("redis replica");
+    facts.replaces_after = Some(ms(5_000));
     settings.servers.failover_targets = names("sentinel");
     Stage::of(settings, named(&[fault]))
 }

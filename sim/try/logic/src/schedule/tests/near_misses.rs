@@ -29,7 +29,8 @@ fn work_without_the_lock_is_a_near_miss_unless_a_rival_had_the_lock() {
 #[test]
 fn the_loss_of_one_of_several_independent_servers_leaves_the_holder_protected() {
     let redlock = with(baseline(), |it| {
-        (it.facts.has, it.facts.servers) = (vec![Need::IndependentServers], names("redis b c"));
+        it.facts.has = vec![Need::IndependentServers];
+        it.facts.servers = names("redis b c");
     });
     for (servers, expected) in [(2, None), (1, Some(Unprotected))] {
         let mut stage = stage(&[attempt(KILLED, 100, AT_ORDER)], redlock.clone()).play(AT_ORDER);
@@ -62,7 +63,8 @@ fn an_old_answer_is_no_near_miss_if_all_copies_resume_their_sessions_quickly() {
 #[test]
 fn a_grant_of_a_real_server_that_a_cut_delays_for_most_of_its_lease_is_a_near_miss() {
     for (time, expected) in [("1.7", None), ("1.8", Some(Outdated))] {
-        let (cut, real) = (attempt(CUT, 1_500, "0 1 LOCK"), baseline().with_lease(ms(2_000)));
+        let cut = attempt(CUT, 1_500, "0 1 LOCK");
+        let real = baseline().with_lease(ms(2_000));
         assert_eq!(near_miss(cut, real, &format!("0 1 LOCK / {time} 1 acquired")), expected);
     }
 }
@@ -115,7 +117,8 @@ fn a_near_miss_is_tried_four_times_and_each_try_lets_more_moments_pass() {
     assert_eq!(seconds, [0, 2, 5, 9]);
 }
 
-/// A cut delays the release of the owner 7 on connection 1. The copy then asks with these connections and owners.
+/// A cut delays the release of the owner 7 on connection 1.
+/// The copy then asks with these connections and owners.
 /// `is_closed` says whether it closes the first connection afterwards.
 fn after_late_release(requests: &[(u32, u64)], line: &str, is_closed: bool) -> Option<NearMiss> {
     const ASKS: u64 = 1;
@@ -135,7 +138,8 @@ fn after_late_release(requests: &[(u32, u64)], line: &str, is_closed: bool) -> O
         owners: vec![owner],
     };
     let commands = &mut stage.record.commands;
-    (commands.granting, commands.freeing) = ([ASKS].into(), [FREES].into());
+    commands.granting = [ASKS].into();
+    commands.freeing = [FREES].into();
     commands.all.push(command(0, FREES, (1, 7)));
     commands.all.extend((1..).zip(requests).map(|(id, it)| command(id, ASKS, *it)));
     let sent = Vec::from_iter(commands.all[1..].iter().map(|it| Transit::Sent(it.id)));

@@ -23,8 +23,10 @@ fn begins(stage: Stage<'_>) -> Vec<u64> {
 
 fn on_zookeeper() -> Baseline {
     with(baseline(), |it| {
-        (it.facts.servers, it.facts.shard) = (names("redis b c"), names("redis b c"));
-        (it.facts.has_sessions, it.facts.has) = (true, vec![Need::Quorum, Need::Successor]);
+        it.facts.servers = names("redis b c");
+        it.facts.shard = names("redis b c");
+        it.facts.has_sessions = true;
+        it.facts.has = vec![Need::Quorum, Need::Successor];
     })
 }
 
@@ -86,12 +88,13 @@ fn a_lock_that_its_copy_has_failed_to_free_ends_the_run_and_is_stuck_if_no_lease
         let mut stage = stage(&[short_pause(), short_pause()], baseline).play(&holds(0, "1"));
         stage.record.lock.kept_for = Some(kept_for);
         let log = stage.play(rival).play(&holds(1, &"1".repeat(30))).log();
-        let findings = check::check(&settings(), &log);
+        let findings = checkers::check(&settings(), &log);
         let is_stuck =
             findings.verdict.violations.iter().any(|it| it.detail.contains("failed to free"));
         (log.made.len(), is_stuck, findings.misuses.iter().any(|it| it.contains("failed to free")))
     };
-    let (asks, longer) = ("0.5 2 sent SET", LEASE + ms(1));
+    let asks = "0.5 2 sent SET";
+    let longer = LEASE + ms(1);
     assert_eq!(result(true, longer, asks), (1, true, false));
     assert_eq!(result(true, LEASE, asks), (1, false, true), "its lease may end it");
     assert_eq!(result(true, longer, ""), (1, false, false), "no rival wants it");
