@@ -1,17 +1,24 @@
 //! Runs the faults of one spot: with a rival that waits already, and with rivals that come later.
+//!
+//! For example, a holder with a lease of 30 s pauses for 64 s before its write. In the first run, a
+//! rival asks for the lock from the start of the pause. That run shows when the write arrives. In
+//! the next run, the rival comes just early enough to read the stock before that write.
+//!
+//! An attempt can choose these times only if the client of the base run is alone. Busy clients keep
+//! their own times.
 
 use std::time::Duration;
 
-use fencepost_faults::Action;
+use fencepost_faults::{Action, Fault};
 use fencepost_product::Row;
 use fencepost_world::Skips;
 use fencepost_world::history::History;
 use fencepost_world::judge::{Level, ViolationKind};
 
-use crate::base::{AT_ONCE, Hint, JUST_BEFORE, part};
+use crate::base::{AT_ONCE, AT_ONCE_MOST, Hint, JUST_BEFORE, part};
 use crate::clients::State;
-use crate::conduct::Conduct;
-use crate::ending::Ending;
+use crate::conduct::{Conduct, Straggler, Write};
+use crate::ending::{Blocked, Ending};
 use crate::memory::{AttemptKey, Kept};
 use crate::moments::{INSTANT, Phase, time};
 use crate::place::{Placed, fault};
@@ -83,7 +90,7 @@ pub struct Observed {
     kinds: Vec<ViolationKind>,
     is_exact: bool,
     /// See [`Ending::blocked`] and [`Ending::stays_blocked`].
-    blocked: Option<(Duration, Duration)>,
+    blocked: Option<Blocked>,
     stays_blocked: bool,
     conduct: Conduct,
 }
@@ -95,7 +102,8 @@ impl Kept for Observed {
     }
 }
 
-/// What a part of the search has cost. Budgets count events, so that no answer depends on the machine.
+/// What a part of the search has cost. Budgets count events, so that no answer depends on the
+/// machine.
 #[derive(Clone, Debug, Default)]
 pub struct Tally {
     pub runs: u64,
@@ -149,13 +157,20 @@ pub struct Sum {
     pub cut: Duration,
 }
 
+/// Whether the wait of the rival in a run counts as [`Shown::blocked`].
+#[derive(PartialEq)]
+enum Wait {
+    Measured,
+    Ignored,
+}
+
 /// The runs of one fault at one spot.
 pub struct Attempt<'a> {
     pub subject: &'a dyn Subject,
     pub spot: Spot<'a>,
     pub wanted: Wanted,
-    /// Whether a size counts as harmless if the lock stays taken for a rival that waits. A rival that comes later may
-    /// then do with a size that is smaller by one poll.
+    /// Whether a size counts as harmless if the lock stays taken for a rival that waits. A rival
+    /// that comes later may then do with a size that is smaller by one poll.
     pub is_rough: bool,
     pub tally: Tally,
     pub runs: Vec<Shown>,
@@ -165,101 +180,131 @@ impl Attempt<'_> {
     /// Runs the faults with each arrival of the rivals that can make a difference.
     pub fn with_each_rival(&mut self, placed: &Placed) -> Option<()> {
         let waiting = self.with_waiting_rival(placed);
-        let conduct = self.run(&waiting, true)?;
-        let (facts, base) = (self.spot.facts, self.spot.base);
-        let lead = base.lead + base.lead / 8 + JUST_BEFORE;
-        // A late release can free the client's next grant. So the client comes back just before it, and a rival just after.
-        if let Some((done, arrives)) = conduct.straggler.filter(|_| base.is_alone())
-            && let Some(idle) = arrives.checked_sub(done + 3 * lead)
-        {
-            let mut again = arriving(placed, arrives + JUST_BEFORE);
-            again.experiment.workload.idle = Some((idle, idle));
-            self.run(&again, false)?;
-        }
-        if facts.repeats_requests && base.is_alone() {
-            self.with_late_answer(placed)?;
-        }
-        if !base.is_alone() || self.is_rough && conduct.was_unrivalled {
+        let conduct = self.run_with(&waiting, Wait::Measured)?;
+        let Spot { facts, base, .. } = self.spot;
+        if !base.is_alone() {
             return Some(());
         }
+        if let Some(straggler) = conduct.straggler {
+            self.around_late_release(placed, straggler)?;
+        }
+        if facts.repeats_requests {
+            self.with_late_answer(placed)?;
+        }
+        if self.is_rough && conduct.was_unrivalled {
+            return Some(());
+        }
+
+        let lead = self.rival_lead();
         let is_news = |at: Duration| at.abs_diff(waiting.experiment.workload.rivals_come) > lead;
         // The lock is most likely free at the last moment at which a rival can do harm.
-        let arrives = conduct.write.as_ref().filter(|_| !facts.is_role).map(|it| it.1);
+        let arrives = conduct.write.as_ref().filter(|_| !facts.is_role).map(|it| it.arrived);
         let last = arrives.or(conduct.left).map(|at| at.saturating_sub(lead));
-        let mut aim = last.filter(|at| is_news(*at) || base.workload().work < lead);
-        for _ in 0..AIMS {
-            let Some(at) = aim else { break };
-            // A rival with short work can be done before the client has read the stock. It then comes that much later.
-            let early = self.run(&arriving(placed, at), false)?.rival_is_early_by;
-            aim = early.filter(|it| *it < 2 * lead).map(|it| at + it);
+        if let Some(at) = last.filter(|at| is_news(*at) || base.workload().work < lead) {
+            self.with_last_rival(placed, at)?;
         }
-        match placed.back {
-            // A new client finds another server than the one that the first client has come back to.
-            Some(back) => {
-                let number = self.spot.number;
-                let after = part(placed.over.saturating_sub(back) / 2, number / 4);
-                let mut later = arriving(placed, back + JUST_BEFORE + after);
-                let idle = [
-                    AT_ONCE.1,
-                    Duration::from_secs(1),
-                    base.workload().work / 4,
-                    facts.failover_time(),
-                ];
-                let is_replaced = back < placed.over;
-                let idle = idle[number as usize % if is_replaced { 4 } else { 3 }].max(AT_ONCE.1);
-                // A client that is done asks again at some step of the failover. These times double, to meet each step.
-                let is_done = self.spot.moment.kind.phase == Phase::Done && !facts.is_role;
-                let steps = std::iter::successors(Some(2 * AT_ONCE.1), |it| Some(2 * *it))
-                    .take_while(|it| is_done && is_replaced && placed.begins + *it < back);
-                for idle in steps.chain([idle]) {
-                    later.experiment.workload.idle =
-                        Some(if facts.is_role { AT_ONCE } else { (idle / 2, idle) });
-                    self.run(&later, false)?;
-                }
-            }
-            // A holder may take a lost lock again as soon as the fault is over.
-            None => {
-                let at = placed.over.saturating_sub(lead);
-                let is_long = placed.over - placed.begins > facts.usual_lease() / 8;
-                if is_long && is_news(at) && last.is_none_or(|last| at + lead < last) {
-                    self.run(&arriving(placed, at), false)?;
-                }
-                // A rival can keep the client from a late grant with little of its lease left. So it stays away at first.
-                let is_cut = placed
-                    .experiment
-                    .faults
-                    .iter()
-                    .any(|it| matches!(it.action, Action::Partition(_)));
-                if is_long
-                    && is_cut
-                    && self.spot.moment.kind.state == State::Waiting
-                    && !facts.has_sessions
-                {
-                    let away = 2 * placed.over - placed.begins + base.workload().work;
-                    if let Some((_, writes, _)) = self.run(&arriving(placed, away), false)?.write {
-                        self.run(&arriving(placed, writes.saturating_sub(lead)), false)?;
-                    }
-                }
+        if let Some(back) = placed.back {
+            return self.with_rival_after_outage(placed, back);
+        }
+
+        let is_long = placed.over - placed.begins > facts.usual_lease() / 8;
+        if !is_long {
+            return Some(());
+        }
+        // A holder may take a lost lock again as soon as the fault is over.
+        let at = placed.over.saturating_sub(lead);
+        if is_news(at) && last.is_none_or(|last| at + lead < last) {
+            self.run(&arriving(placed, at))?;
+        }
+        self.with_rival_after_late_grant(placed)
+    }
+
+    /// Returns the time that a rival needs to take a free lock and read the stock, with some room.
+    fn rival_lead(&self) -> Duration {
+        let lead = self.spot.base.lead;
+        lead + lead / 8 + JUST_BEFORE
+    }
+
+    /// A late release can free the client's next grant. So the client comes back just before it,
+    /// and a rival just after.
+    fn around_late_release(&mut self, placed: &Placed, straggler: Straggler) -> Option<()> {
+        let Straggler { released, arrived } = straggler;
+        if let Some(idle) = arrived.checked_sub(released + 3 * self.rival_lead()) {
+            let mut again = arriving(placed, arrived + JUST_BEFORE);
+            again.experiment.workload.idle = Some((idle, idle));
+            self.run(&again)?;
+        }
+        Some(())
+    }
+
+    /// Lets a rival come at this time. A rival with short work can be done before the client has
+    /// read the stock. It then comes that much later.
+    fn with_last_rival(&mut self, placed: &Placed, mut at: Duration) -> Option<()> {
+        for _ in 0..AIMS {
+            match self.run(&arriving(placed, at))?.rival_is_early_by {
+                Some(early) if early < 2 * self.rival_lead() => at += early,
+                _ => break,
             }
         }
         Some(())
     }
 
-    /// Delays the store's answer in the place of a write, so that the client sends the write again. The rivals stay
-    /// away, since their tokens would make the store refuse the second copy.
+    /// Lets a rival come when a server is `back`. A new client finds another server than the one
+    /// that the first client has come back to.
+    fn with_rival_after_outage(&mut self, placed: &Placed, back: Duration) -> Option<()> {
+        let Spot { facts, base, moment, number } = self.spot;
+        let after = part(placed.over.saturating_sub(back) / 2, number / 4);
+        let mut later = arriving(placed, back + JUST_BEFORE + after);
+        // The spots take these times in turns. The last one needs a failover.
+        let idles =
+            [AT_ONCE_MOST, Duration::from_secs(1), base.workload().work / 4, facts.failover_time()];
+        let is_replaced = back < placed.over;
+        let choices = if is_replaced { idles.len() } else { idles.len() - 1 };
+        let idle = idles[number as usize % choices].max(AT_ONCE_MOST);
+        // A client that is done asks again at some step of the failover. These times double, to
+        // meet each step.
+        let is_done = moment.kind.phase == Phase::Done && !facts.is_role;
+        let steps = std::iter::successors(Some(2 * AT_ONCE_MOST), |it| Some(2 * *it))
+            .take_while(|it| is_done && is_replaced && placed.begins + *it < back);
+        for idle in steps.chain([idle]) {
+            later.experiment.workload.idle =
+                Some(if facts.is_role { AT_ONCE } else { (idle / 2, idle) });
+            self.run(&later)?;
+        }
+        Some(())
+    }
+
+    /// A client that is cut off while it waits can get a grant with little of its lease left. A
+    /// rival can keep it from that grant. So the rival stays away until the client is about to
+    /// write.
+    fn with_rival_after_late_grant(&mut self, placed: &Placed) -> Option<()> {
+        let Spot { facts, base, moment, .. } = self.spot;
+        let is_cut =
+            placed.experiment.faults.iter().any(|it| matches!(it.action, Action::Partition(_)));
+        if is_cut && moment.kind.state == State::Waiting && !facts.has_sessions {
+            let away = 2 * placed.over - placed.begins + base.workload().work;
+            if let Some(write) = self.run(&arriving(placed, away))?.write {
+                self.run(&arriving(placed, write.arrived.saturating_sub(self.rival_lead())))?;
+            }
+        }
+        Some(())
+    }
+
+    /// Delays the store's answer in the place of a write, so that the client sends the write again.
+    /// The rivals stay away, since their tokens would make the store refuse the second copy.
     fn with_late_answer(&mut self, placed: &Placed) -> Option<()> {
         let mut alone = arriving(placed, placed.over + self.spot.base.lead);
-        for it in &mut alone.experiment.faults {
-            if let Action::HoldMessage { from, to, message } = &mut it.action
+        for fault in &mut alone.experiment.faults {
+            if let Action::HoldMessage { from, to, message } = &mut fault.action
                 && *from == self.spot.base.client
-                && it.length >= Some(self.spot.facts.store_timeout)
+                && fault.length >= Some(self.spot.facts.store_timeout)
             {
                 std::mem::swap(from, to);
                 *message = None;
             }
         }
         if alone.experiment.faults != placed.experiment.faults {
-            self.run(&alone, false)?;
+            self.run(&alone)?;
         }
         Some(())
     }
@@ -267,14 +312,15 @@ impl Attempt<'_> {
     /// Runs the faults to see when the client writes, and then again with a slow write.
     pub fn with_slow_write(&mut self, placed: &Placed, slow: Sum) -> Option<()> {
         let mut placed = placed.clone();
-        let mut conduct = self.run(&self.with_waiting_rival(&placed), true)?;
+        let mut conduct = self.run_with(&self.with_waiting_rival(&placed), Wait::Measured)?;
         if let Some(shorter) = conduct.with_shorter_work {
             placed.experiment.workload.work = shorter.workload.work;
             placed.experiment.faults = shorter.faults;
-            conduct = self.run(&self.with_waiting_rival(&placed), false)?;
+            conduct = self.run(&self.with_waiting_rival(&placed))?;
         }
-        let Some((sent, _, store)) = conduct.write else { return Some(()) };
-        let (at, client) = (sent - INSTANT, &self.spot.base.client);
+        let Some(Write { sent, store, .. }) = conduct.write else { return Some(()) };
+        let at = sent - INSTANT;
+        let client = &self.spot.base.client;
         if !slow.clock.is_zero() {
             let row = Row { target: self.spot.facts.clock_servers(), ..SERVER_AHEAD };
             self.spot.scene().add(&mut placed, &row, at, Some(slow.clock));
@@ -290,34 +336,40 @@ impl Attempt<'_> {
         self.with_each_rival(&placed)
     }
 
-    /// Lets the rivals come at the moment of the fault. They skip the part of a long wait that only costs time.
+    /// Lets the rivals come at the moment of the fault. They skip the part of a long wait that only
+    /// costs time.
     fn with_waiting_rival(&self, placed: &Placed) -> Placed {
         if !self.spot.base.is_alone() {
             return placed.clone();
         }
-        let (facts, base) = (self.spot.facts, self.spot.base);
-        let is_dead = placed.experiment.faults.iter().any(|it| {
-            it.kind().restarts()
-                && it.length.is_none()
-                && it.action.nodes() == [base.client.as_str()]
-        });
+        let Spot { facts, base, .. } = self.spot;
+        let ends_client = |fault: &Fault| {
+            let is_for_good = fault.kind().restarts() && fault.length.is_none();
+            is_for_good && fault.action.nodes() == [base.client.as_str()]
+        };
+        let is_dead = placed.experiment.faults.iter().any(ends_client);
         let expires = facts.lease.filter(|_| is_dead).unwrap_or_default();
         let free = placed.over.max(placed.begins + expires);
         arriving(placed, (placed.begins + INSTANT).max(free.saturating_sub(facts.longest_wait)))
     }
 
-    /// Runs the faults once, and again where a variation can turn the result into a worse one. `None` if the attempt
-    /// is over.
-    fn run(&mut self, placed: &Placed, measures_wait: bool) -> Option<Conduct> {
+    fn run(&mut self, placed: &Placed) -> Option<Conduct> {
+        self.run_with(placed, Wait::Ignored)
+    }
+
+    /// Runs the faults once, and again where a variation can turn the result into a worse one.
+    /// `None` if the attempt is over.
+    fn run_with(&mut self, placed: &Placed, wait: Wait) -> Option<Conduct> {
         let (mut shown, conduct) = self.once(placed)?;
         if shown.stays_blocked && self.seeks_stuck() {
             shown = self.confirm_stuck(placed, shown)?;
         } else if shown.stays_blocked {
             // The run was too short to say anything about waits.
             shown.kinds.retain(|kind| Level::of([*kind]) != Level::GetsStuck);
-            (shown.blocked, shown.stays_blocked) = (Duration::ZERO, false);
+            shown.blocked = Duration::ZERO;
+            shown.stays_blocked = false;
         }
-        if !measures_wait || !self.spot.base.is_alone() {
+        if wait == Wait::Ignored || !self.spot.base.is_alone() {
             shown.blocked = Duration::ZERO;
         }
         let is_overlap = shown.shows(Goal::TwoHolders) && !shown.shows(Goal::LostData);
@@ -332,47 +384,63 @@ impl Attempt<'_> {
             let (shown, _) = self.once(&Placed { experiment, ..placed.clone() })?;
             self.runs.extend((!shown.kinds.is_empty() && !shown.stays_blocked).then_some(shown));
         }
-        let is_open = |goal| !self.runs.iter().any(|it| it.shows(goal));
-        let goes_on = is_open(Goal::LostData) && self.wanted.lost_data
-            || is_open(Goal::TwoHolders) && self.wanted.two_holders;
-        (goes_on || !self.wanted.lost_data && !self.wanted.two_holders).then_some(conduct)
+        self.goes_on().then_some(conduct)
     }
 
-    /// Whether a run waits until the judge can call the lock stuck. Busy clients do not wait for hours.
+    /// Whether a wanted goal is still open. An attempt without such goals makes all its runs.
+    fn goes_on(&self) -> bool {
+        let Wanted { lost_data, two_holders, .. } = self.wanted;
+        let is_open = |goal| !self.runs.iter().any(|it| it.shows(goal));
+        let has_goal = lost_data || two_holders;
+        let has_open_goal =
+            lost_data && is_open(Goal::LostData) || two_holders && is_open(Goal::TwoHolders);
+        !has_goal || has_open_goal
+    }
+
+    /// Whether a run waits until the judge can call the lock stuck. Busy clients do not wait for
+    /// hours.
     fn seeks_stuck(&self) -> bool {
         let is_known = self.runs.iter().any(|it| it.level() >= Level::GetsStuck);
         let facts = self.spot.facts;
-        self.wanted.above < Level::GetsStuck
-            && !is_known
-            && (self.spot.base.is_alone() || facts.usual_lease() <= facts.longest_busy_fault())
+        let can_wait =
+            self.spot.base.is_alone() || facts.usual_lease() <= facts.longest_busy_fault();
+        self.wanted.above < Level::GetsStuck && !is_known && can_wait
     }
 
     fn confirm_stuck(&mut self, placed: &Placed, mut shown: Shown) -> Option<Shown> {
         let mut again = placed.clone();
         if again.experiment.workload.idle.is_none() && self.spot.facts.has_sessions {
             again.experiment.workload.idle = Some((COMES_BACK, COMES_BACK));
-            shown = self.once(&again)?.0;
+            (shown, _) = self.once(&again)?;
         }
-        // The judge calls no lock stuck while a server stays dead. But a client waits for all this time.
+        // The judge calls no lock stuck while a server stays dead. But a client waits for all this
+        // time.
         if shown.stays_blocked && shown.level() < Level::GetsStuck {
             again.experiment.bounds_waits = true;
-            shown = self.once(&again)?.0;
+            (shown, _) = self.once(&again)?;
         }
         Some(shown)
     }
 
-    fn once(&mut self, placed: &Placed) -> Option<(Shown, Conduct)> {
-        let (facts, base) = (self.spot.facts, self.spot.base);
+    /// Returns for how long a run goes on while no client gets the lock.
+    fn patience(&self) -> Duration {
+        let facts = self.spot.facts;
         let freed =
             facts.lease.unwrap_or_default().min(facts.longest_wait.max(facts.longest_busy_fault()));
         let usual = freed + facts.round + GRANTED_WITHIN;
-        let patience =
-            2 * facts.every + if self.seeks_stuck() { usual.max(facts.stuck_after) } else { usual };
-        let (subject, spot) = (self.subject, self.spot);
-        let key = (&placed.experiment, AttemptKey::new(placed, base, patience));
+        2 * facts.every + if self.seeks_stuck() { usual.max(facts.stuck_after) } else { usual }
+    }
+
+    fn once(&mut self, placed: &Placed) -> Option<(Shown, Conduct)> {
+        let Self { subject, spot, .. } = *self;
+        let base = spot.base;
+        let patience = self.patience();
+        let key = AttemptKey::new(placed, base, patience);
         let run = || observe(subject, &spot, placed, patience);
-        let Observed { duration, kinds, is_exact, blocked, stays_blocked, conduct } =
-            subject.memory().attempts.recall(subject, key, &mut self.tally, run)?;
+        let Observed { duration, kinds, is_exact, blocked, stays_blocked, conduct } = subject
+            .memory()
+            .attempts
+            .recall(subject, &placed.experiment, key, &mut self.tally, run)?;
         // A rival that came late and got the lock at once says nothing about the time before.
         let comes = placed.experiment.workload.rivals_come;
         let has_waited = |at: Duration| {
@@ -381,14 +449,15 @@ impl Attempt<'_> {
         let mut shown = Shown {
             has_race: conduct.with_slowest_write.is_some() || conduct.races_session,
             targets: placed.targets,
-            blocked: blocked.filter(|it| has_waited(it.1)).unwrap_or_default().0,
+            blocked: blocked.filter(|it| has_waited(it.until)).unwrap_or_default().length,
             stays_blocked,
             ..Shown::of(placed.experiment.clone(), duration, kinds)
         };
         if !is_exact && self.wanted.is_met_by(&shown) {
-            let (replays, experiment) = (&subject.memory().replays, &shown.experiment);
+            let replays = &subject.memory().replays;
+            let experiment = &shown.experiment;
             let replay = || subject.replay(experiment).map(|ran| (ran.kinds.clone(), ran));
-            shown.kinds = replays.recall(subject, (experiment, ()), &mut self.tally, replay)?;
+            shown.kinds = replays.recall(subject, experiment, (), &mut self.tally, replay)?;
         }
         Some((shown, conduct))
     }

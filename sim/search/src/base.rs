@@ -1,4 +1,9 @@
 //! A run without faults, and the moments of one of its clients.
+//!
+//! For example, a client sends `SET NX`, reads the stock, writes it and releases the lock. Its base
+//! run keeps the moments around these messages, the time of the grant, and the name of the master.
+//!
+//! It does not keep the history. The moments of another client need a base run of their own.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -14,7 +19,9 @@ use crate::moments::{self, INSTANT, Kind, Moment, Phase, time};
 use crate::subject::{Experiment, Facts, NEVER, Workload};
 
 /// The time between two orders of a client that comes back at once.
-pub const AT_ONCE: (Duration, Duration) = (Duration::from_millis(5), Duration::from_millis(50));
+pub const AT_ONCE: (Duration, Duration) = (AT_ONCE_LEAST, AT_ONCE_MOST);
+pub const AT_ONCE_LEAST: Duration = Duration::from_millis(5);
+pub const AT_ONCE_MOST: Duration = Duration::from_millis(50);
 
 /// A base run has at most this many moments beside the first and the last of each kind.
 pub const MORE_MOMENTS: usize = 10;
@@ -22,7 +29,8 @@ pub const MORE_MOMENTS: usize = 10;
 /// Work that is to end before a message ends this much earlier.
 pub const JUST_BEFORE: Duration = Duration::from_millis(2);
 
-/// Returns a part of a time. The parts of the numbers 0, 1, 2 and so on spread evenly, and the first is zero.
+/// Returns a part of a time. The parts of the numbers 0, 1, 2 and so on spread evenly, and the
+/// first is zero. They step by the golden ratio: 0, 0.618, 0.236, 0.854.
 pub fn part(of: Duration, number: u64) -> Duration {
     of / 1_000 * (number % 1_000 * 618 % 1_000) as u32
 }
@@ -62,12 +70,21 @@ pub struct Base {
     pub first_hold: Vec<Moment>,
     pub seen: Seen,
     /// What other seeds can change: the client's server, and the order of its messages.
-    pub features: BTreeSet<(Kind, Kind, bool)>,
+    pub features: BTreeSet<Feature>,
     /// See [`moments::races`].
     pub races: Vec<[Moment; 2]>,
 }
 
-/// A kind of moment at which a fault has broken a lock. The search of a changed lock tries it again.
+/// Two kinds of moments that follow each other in a run.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Feature {
+    first: Kind,
+    second: Kind,
+    is_second_with_master: bool,
+}
+
+/// A kind of moment at which a fault has broken a lock. The search of a changed lock tries it
+/// again.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Hint {
     /// The margin or the case.
@@ -91,39 +108,33 @@ pub struct Seen {
 impl Base {
     /// The sample has no moment before `from`.
     pub fn of(facts: &Facts, calm: Shown, history: &History, place: usize, from: Duration) -> Self {
-        let nodes: Vec<NodeId> = Clients::of(history).all().map(|it| it.0).collect();
-        let (place, workload) = (place.min(nodes.len() - 1), &calm.experiment.workload);
+        let nodes: Vec<NodeId> = Clients::of(history).all().map(|it| it.node).collect();
+        let place = place.min(nodes.len() - 1);
+        let workload = &calm.experiment.workload;
         let starts =
             if place < usize::from(facts.permits) { workload.opens } else { workload.rivals_come };
         let all = moments::all(history, nodes[place], starts);
 
-        let leader =
-            history.notes().filter(|(.., note)| Some(note.kind()) == facts.leader_event).last();
-        let master = leader
-            .map(|(_, it, _)| history.name(it.node).to_owned())
-            .or(facts.shard.first().cloned());
-        let feature = |two: &[Moment]| {
-            (two[0].kind.clone(), two[1].kind.clone(), Some(&two[1].peer) == master.as_ref())
+        let master = last_master(facts, history);
+        let feature = |two: &[Moment]| Feature {
+            first: two[0].kind.clone(),
+            second: two[1].kind.clone(),
+            is_second_with_master: Some(&two[1].peer) == master.as_ref(),
         };
 
-        let first = |is_it: fn(&Note) -> bool| {
-            history.notes().find(|it| is_it(it.2)).map(|it| time(it.1.at))
-        };
-        let asked = first(|it| matches!(it, Note::Acquiring { .. })).unwrap_or(workload.opens);
-        let grants = history.notes().filter(|it| matches!(it.2, Note::Acquired { .. }));
-        let grants: Vec<Duration> = grants.map(|it| time(it.1.at)).collect();
-        let works_from = first(|it| matches!(it, Note::StockSeen { .. }))
-            .or(grants.first().copied())
-            .unwrap_or(asked);
-        let releases = history
-            .notes()
-            .filter(|it| it.1.node == nodes[place] && matches!(it.2, Note::Released { .. }));
-        let repeats_from = { releases }.nth(1).map_or(Duration::MAX, |it| time(it.1.at) + INSTANT);
-        let own_grant = history
-            .notes()
-            .find(|it| it.1.node == nodes[place] && matches!(it.2, Note::Acquired { .. }));
-        let (own_grant, lead) =
-            (own_grant.map(|it| time(it.1.at)), works_from.saturating_sub(asked));
+        let is_request = |note: &Note| matches!(note, Note::Acquiring { .. });
+        let is_grant = |note: &Note| matches!(note, Note::Acquired { .. });
+        let is_read = |note: &Note| matches!(note, Note::StockSeen { .. });
+        let is_release = |note: &Note| matches!(note, Note::Released { .. });
+        let asked = times_of(history, None, is_request).next().unwrap_or(workload.opens);
+        let grants: Vec<Duration> = times_of(history, None, is_grant).collect();
+        let first_read = times_of(history, None, is_read).next();
+        let works_from = first_read.or(grants.first().copied()).unwrap_or(asked);
+        let lead = works_from.saturating_sub(asked);
+        let own_grant = times_of(history, Some(nodes[place]), is_grant).next();
+        let second_release = times_of(history, Some(nodes[place]), is_release).nth(1);
+        let repeats_from = second_release.map_or(Duration::MAX, |at| at + INSTANT);
+
         let is_renewal = |it: &&Moment| {
             it.kind.phase == Phase::BeforeSending && !it.kind.is_of_store && it.is_timed
         };
@@ -159,8 +170,8 @@ impl Base {
         &self.calm.experiment.workload
     }
 
-    /// Returns the first time after its grant at which a timer lets the client ask a server. A new session may
-    /// have an early renewal, which says nothing about the period.
+    /// Returns the first time after its grant at which a timer lets the client ask a server. A new
+    /// session may have an early renewal, which says nothing about the period.
     pub fn first_renewal(&self) -> Option<&Moment> {
         let grant = self.own_grant?;
         let is_renewal =
@@ -170,15 +181,16 @@ impl Base {
         all.next().filter(|it| it.at - grant > 3 * (first.at - grant)).or(Some(first))
     }
 
-    /// Keeps the renewals between the first and the last one. Each meets the other timers at another phase.
+    /// Keeps the renewals between the first and the last one. Each meets the other timers at
+    /// another phase.
     pub fn at_each_renewal(mut self) -> Self {
         self.timed.retain(|it| it.kind.state == State::Holding);
         let between =
             self.timed.iter().skip(1).take(self.timed.len().saturating_sub(2).min(MORE_MOMENTS));
-        let on_way = |it: &Moment| Moment {
-            at: it.at + 2 * INSTANT,
-            kind: Kind { phase: Phase::Sent, ..it.kind.clone() },
-            ..it.clone()
+        let on_way = |renewal: &Moment| Moment {
+            at: renewal.at + 2 * INSTANT,
+            kind: Kind { phase: Phase::Sent, ..renewal.kind.clone() },
+            ..renewal.clone()
         };
         self.moments = between.map(on_way).collect();
         self
@@ -201,7 +213,8 @@ impl Base {
         }
     }
 
-    /// Keeps the moments at which most locks fail: the grant, a renewal, the write and the release. Busy clients keep three.
+    /// Keeps the moments at which most locks fail: the grant, a renewal, the write and the release.
+    /// Busy clients keep three.
     pub fn thin_out(&mut self) {
         let all = std::mem::take(&mut self.moments);
         if !self.is_alone() {
@@ -209,15 +222,14 @@ impl Base {
                 all.iter().skip(all.len() / 4).step_by(all.len() / 4 + 1).cloned().collect();
             return;
         }
-        let is = |it: &Moment, phase, state| it.kind.phase == phase && it.kind.state == state;
         let kept = [
             all.iter().find(|it| it.kind.phase == Phase::Start),
-            all.iter().rfind(|it| is(it, Phase::Coming, State::Waiting)),
-            all.iter().find(|it| is(it, Phase::BeforeSending, State::Holding) && it.is_renewal()),
-            all.iter().find(|it| is(it, Phase::Sent, State::Holding) && it.is_renewal()),
+            all.iter().rfind(|it| it.is(Phase::Coming, State::Waiting)),
+            all.iter().find(|it| it.is(Phase::BeforeSending, State::Holding) && it.is_renewal()),
+            all.iter().find(|it| it.is(Phase::Sent, State::Holding) && it.is_renewal()),
             all.iter().rfind(|it| it.kind.phase == Phase::BeforeSending && it.kind.is_of_store),
-            all.iter().find(|it| is(it, Phase::Sent, State::Releasing)),
-            all.iter().find(|it| is(it, Phase::Coming, State::Releasing)),
+            all.iter().find(|it| it.is(Phase::Sent, State::Releasing)),
+            all.iter().find(|it| it.is(Phase::Coming, State::Releasing)),
         ];
         self.moments = kept.into_iter().flatten().cloned().collect();
     }
@@ -228,8 +240,28 @@ impl Base {
     }
 }
 
+/// Returns the leader that the servers have elected last, or else their first master.
+fn last_master(facts: &Facts, history: &History) -> Option<String> {
+    let elections = history.notes().filter(|(.., note)| Some(note.kind()) == facts.leader_event);
+    let leader = elections.last().map(|(_, record, _)| history.name(record.node).to_owned());
+    leader.or(facts.shard.first().cloned())
+}
+
+/// Returns the times of some notes of one node, or of all nodes.
+fn times_of(
+    history: &History,
+    node: Option<NodeId>,
+    is_wanted: impl Fn(&Note) -> bool,
+) -> impl Iterator<Item = Duration> {
+    history
+        .notes()
+        .filter(move |(_, record, note)| node.is_none_or(|it| it == record.node) && is_wanted(note))
+        .map(|(_, record, _)| time(record.at))
+}
+
 impl Kept for Base {
-    /// Each case repeats its near misses on the same base runs, and on ZooKeeper these are thousands.
+    /// Each case repeats its near misses on the same base runs, and on ZooKeeper these are
+    /// thousands.
     const MOST_BYTES: usize = 192 << 20;
 
     fn bytes(&self) -> usize {
@@ -243,15 +275,17 @@ impl Kept for Base {
 
 impl Seen {
     fn in_run(history: &History) -> Self {
-        let (mut seen, mut clients) = (Self::default(), Clients::of(history));
+        let mut seen = Self::default();
+        let mut clients = Clients::of(history);
         for (_, record, note) in history.notes() {
             clients.follow(history, record);
             seen.grant |= matches!(note, Note::Acquired { .. });
             seen.write |= matches!(note, Note::WriteTaken { .. } | Note::StockWritten { .. });
             seen.release |= matches!(note, Note::Releasing { .. });
-            seen.wait |= matches!(note, Note::Acquiring { .. }) && clients.holding() > 0
-                || matches!(note, Note::GaveUp { .. } | Note::JobSkipped { .. })
-                || clients.holding() > 0 && clients.all().any(|it| it.1.state == State::Waiting);
+            let is_refused = matches!(note, Note::GaveUp { .. } | Note::JobSkipped { .. });
+            let is_wanted = matches!(note, Note::Acquiring { .. })
+                || clients.all().any(|it| it.state == State::Waiting);
+            seen.wait |= is_refused || is_wanted && clients.holding() > 0;
         }
         seen
     }

@@ -1,7 +1,14 @@
 //! Chooses the runs without faults whose moments the search tries.
 //!
-//! They come in pairs. In one, the first client is alone, and each attempt decides when its rivals come. In the other,
-//! all clients keep buying, so that a fault can also hit a client that waits or comes back.
+//! They come in pairs. In one, the first client is alone, and each attempt decides when its rivals
+//! come. In the other, all clients keep buying, so that a fault can also hit a client that waits or
+//! comes back.
+//!
+//! For example, the first pair for 8 s of work has one client that works for 8 s, and busy clients
+//! that rest for 0.2 to 2 s between their orders. The busy clients of the second pair are one more,
+//! and come back at once.
+//!
+//! The runs are a sample. The search misses a failure that needs a timing which none of them has.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -14,8 +21,11 @@ use fencepost_world::Skips;
 use fencepost_world::history::History;
 
 use crate::attempt::{Shown, Tally};
-use crate::base::{AT_ONCE, Base, Hint, JUST_BEFORE, MORE_MOMENTS, mixed, part};
+use crate::base::{
+    AT_ONCE, AT_ONCE_LEAST, AT_ONCE_MOST, Base, Hint, JUST_BEFORE, MORE_MOMENTS, mixed, part,
+};
 use crate::clients::{Clients, State, Step};
+use crate::memory::BaseKey;
 use crate::moments::{self, INSTANT, Moment, Phase, time};
 use crate::place::fault;
 use crate::subject::{Experiment, NEVER, Subject, Workload};
@@ -26,8 +36,8 @@ const TICKS: Duration = Duration::from_secs(2);
 /// Busy clients place at most about this many orders within one lease.
 const ORDERS_PER_LEASE: u32 = 200;
 
-/// Busy clients hold the lock for at most this time, or for somewhat more than a lease that they renew. A client that
-/// is alone does the whole work.
+/// Busy clients hold the lock for at most this time, or for somewhat more than a lease that they
+/// renew. A client that is alone does the whole work.
 const LONGEST_BUSY_WORK: Duration = Duration::from_secs(60);
 
 /// More busy clients show little more, and each of them polls.
@@ -39,7 +49,8 @@ pub const CHOSEN_PAIRS: u64 = 2;
 /// A wait is corrected this many times, so that a renewal meets a step of the client.
 const ALIGNMENTS: usize = 4;
 
-/// A rival would seldom meet a shorter hold of a busy client. So longer work stands for a rival that does.
+/// A rival would seldom meet a shorter hold of a busy client. So longer work stands for a rival
+/// that does.
 const SHORTEST_BUSY_WORK: Duration = Duration::from_millis(100);
 
 /// The requests of one order may take this long on a slow network.
@@ -50,6 +61,16 @@ pub const DRAWN_SEEDS: Range<u64> = 1_000..3_000;
 
 /// See [`Conditions::at_grant`].
 pub const GRANT_SEEDS: Range<u64> = 3_000..3_032;
+
+/// Finds the time of one step of the client in a base run.
+type TimeOfStep = fn(&Base) -> Option<Duration>;
+
+/// One of the two runs of a pair.
+#[derive(PartialEq)]
+enum Side {
+    Alone,
+    Busy,
+}
 
 /// What all base runs of a search have in common.
 #[derive(Clone, Copy)]
@@ -79,32 +100,56 @@ impl Conditions<'_> {
 
     /// Returns the workload of clients that keep buying. Each pair has other times.
     pub fn busy(&self, pair: u64, seed: u64) -> Workload {
-        let (facts, alone) = (self.subject.facts(), self.alone(seed));
-        let renewed = facts.lease.filter(|_| facts.has(Need::Renewal)).unwrap_or_default();
-        let most = self.work.min(LONGEST_BUSY_WORK.max(renewed * 5 / 4).max(facts.every));
-        // A job can run twice at one tick because its work is short, so a job keeps its work.
-        let least = if facts.every.is_zero() {
-            SHORTEST_BUSY_WORK.min(facts.usual_lease() / 200)
-        } else {
-            most
-        };
-        let work =
-            (most - part(most, if (pair / 2).is_multiple_of(2) { 0 } else { pair / 2 })).max(least);
-        let least_idle = (4 * facts.usual_lease() / ORDERS_PER_LEASE)
-            .saturating_sub(4 * work)
-            .min(2 * work + TICKS);
-        let idle = least_idle.max(if pair.is_multiple_of(2) { work / 4 } else { AT_ONCE.1 });
+        let facts = self.subject.facts();
+        let alone = self.alone(seed);
+        let work = self.busy_work(pair);
         // The clients of a job come at the same tick.
-        let later =
-            if facts.every.is_zero() { AT_ONCE.0 + part(work, pair) } else { Duration::ZERO };
+        let head_start =
+            if facts.is_job() { Duration::ZERO } else { AT_ONCE_LEAST + part(work, pair) };
+        // A client has to wait only if there are more clients than permits.
+        let most_clients = MOST_BUSY_CLIENTS.max(facts.permits + 1);
+        // One more client can take a lock that a late release has freed.
+        let extra_clients = (pair % 2) as u16;
         Workload {
-            rivals_come: alone.opens + later,
-            clients: facts.clients.min(MOST_BUSY_CLIENTS.max(facts.permits + 1))
-                + (pair % 2) as u16,
+            rivals_come: alone.opens + head_start,
+            clients: facts.clients.min(most_clients) + extra_clients,
             work,
-            idle: Some(if facts.is_role { AT_ONCE } else { (idle / 10, idle) }),
+            idle: Some(self.busy_idle(pair, work)),
             ..alone
         }
+    }
+
+    /// Returns for how long busy clients hold the lock. Pairs 0 and 1 have the longest work, pairs
+    /// 2 and 3 have a part of it, and so on in turns.
+    fn busy_work(&self, pair: u64) -> Duration {
+        let facts = self.subject.facts();
+        let renewed_lease = facts.lease.filter(|_| facts.has(Need::Renewal)).unwrap_or_default();
+        // Only a hold that outlasts its lease depends on the renewals.
+        let beyond_lease = renewed_lease * 5 / 4;
+        let longest = self.work.min(LONGEST_BUSY_WORK.max(beyond_lease).max(facts.every));
+        // A job can run twice at one tick because its work is short, so a job keeps its work.
+        if facts.is_job() {
+            return longest;
+        }
+        // This can be more than the user's work, but it uses up at most 0.5 % of the lease.
+        let shortest = SHORTEST_BUSY_WORK.min(facts.usual_lease() / 200);
+        let turn = pair / 2;
+        let left_out = if turn.is_multiple_of(2) { Duration::ZERO } else { part(longest, turn) };
+        (longest - left_out).max(shortest)
+    }
+
+    /// Returns the least and the most time between two orders of a busy client. It rests for up to
+    /// a quarter of its work in even pairs, and comes back at once in odd ones. After very short
+    /// work it rests for longer, see [`ORDERS_PER_LEASE`].
+    fn busy_idle(&self, pair: u64, work: Duration) -> (Duration, Duration) {
+        let facts = self.subject.facts();
+        if facts.is_role {
+            return AT_ONCE;
+        }
+        let usual = if pair.is_multiple_of(2) { work / 4 } else { AT_ONCE_MOST };
+        let four_orders = 4 * facts.usual_lease() / ORDERS_PER_LEASE;
+        let to_limit_orders = four_orders.saturating_sub(4 * work).min(2 * work + TICKS);
+        idle_up_to(usual.max(to_limit_orders))
     }
 
     /// Returns a base run of a client that is alone, or of either kind of busy clients.
@@ -114,49 +159,49 @@ impl Conditions<'_> {
         self.watch(workload, 0, tally)
     }
 
-    /// Returns a base run with drawn times and drawn moments. In the other base runs, the timers of all clients begin
-    /// together, clients come back soon, and only the first and the last message of a kind count.
+    /// Returns a base run with drawn times and drawn moments. In the other base runs, the timers of
+    /// all clients begin together, clients come back soon, and only the first and the last message
+    /// of a kind count.
     pub fn drawn(&self, seed: u64, tally: &mut Tally) -> Option<Base> {
-        let (facts, busy) = (self.subject.facts(), self.busy(seed % 2, seed));
+        let facts = self.subject.facts();
+        let busy = self.busy(seed % 2, seed);
         let draw = |number: u64| mixed(seed, MORE_MOMENTS as u64 + number);
         let lease = facts.usual_lease().min(LONGEST_BUSY_WORK);
         let later = part(if facts.has_sessions { lease } else { busy.work }, draw(0));
-        let idle = part(lease, draw(1)).max(AT_ONCE.1);
+        let idle = part(lease, draw(1)).max(AT_ONCE_MOST);
+        let keeps_idle = draw(2) % 2 == 0 || facts.is_role;
         let workload = Workload {
-            rivals_come: busy.rivals_come
-                + if facts.every.is_zero() { later } else { Duration::ZERO },
-            idle: if draw(2) % 2 == 0 || facts.is_role {
-                busy.idle
-            } else {
-                Some((idle / 10, idle))
-            },
+            rivals_come: busy.rivals_come + if facts.is_job() { Duration::ZERO } else { later },
+            idle: if keeps_idle { busy.idle } else { Some(idle_up_to(idle)) },
             ..busy
         };
         let mut base = self.watch(workload, (draw(3) % 2) as usize, tally)?;
         // A sample seldom has the rare messages that keep a lock or end it.
-        base.moments.retain(|it| {
-            it.is_renewal() || it.kind.state == State::Releasing && it.kind.phase == Phase::Sent
-        });
+        base.moments.retain(|it| it.is_renewal() || it.is(Phase::Sent, State::Releasing));
         base.moments.append(&mut base.sample);
         Some(base)
     }
 
-    /// Returns a base run whose only moment is the last request before the grant. A client that gets no answer repeats
-    /// it after random waits. These decide whether the grant comes after its session, so one seed says little.
-    /// `None` for a lock without sessions.
+    /// Returns a base run whose only moment is the last request before the grant. A client that
+    /// gets no answer repeats it after random waits. These decide whether the grant comes after its
+    /// session, so one seed says little. `None` for a lock without sessions.
     pub fn at_grant(&self, seed: u64, tally: &mut Tally) -> Option<Base> {
         let facts = self.subject.facts();
-        facts.lease.filter(|_| facts.has_sessions && tally.failure.is_none())?;
+        if facts.lease.is_none() || !facts.has_sessions || tally.failure.is_some() {
+            return None;
+        }
         let base = self.watch(self.alone(seed), 0, tally)?;
-        let is_request =
-            |it: &&Moment| it.kind.phase == Phase::Sent && it.kind.state == State::Waiting;
+        let is_request = |it: &&Moment| it.is(Phase::Sent, State::Waiting);
         Some(Base { moments: vec![base.moments.iter().rfind(is_request)?.clone()], ..base })
     }
 
-    /// Returns a base run whose moments lie between the requests of a waiting client and their answers. An ensemble
-    /// replicates a request in that time, so a fault can leave it in some logs without a commit. `None` for other servers.
+    /// Returns a base run whose moments lie between the requests of a waiting client and their
+    /// answers. An ensemble replicates a request in that time, so a fault can leave it in some logs
+    /// without a commit. `None` for other servers.
     pub fn in_replication(&self, seed: u64, tally: &mut Tally) -> Option<Base> {
-        self.subject.facts().leader_event.filter(|_| tally.failure.is_none())?;
+        if self.subject.facts().leader_event.is_none() || tally.failure.is_some() {
+            return None;
+        }
         let base = self.watch(self.alone(seed), 0, tally)?;
         let is_waiting = |it: &&Moment| it.kind.state == State::Waiting && !it.is_connect();
         let waiting = Vec::from_iter(base.moments.iter().filter(is_waiting));
@@ -169,29 +214,33 @@ impl Conditions<'_> {
         Some(Base { moments: waiting.windows(2).filter_map(between).collect(), ..base })
     }
 
-    /// Returns pairs of base runs, and more runs for their races. Each run of a pair is the one of several seeds that
-    /// differs most from the runs before it.
+    /// Returns pairs of base runs, and more runs for their races. Each run of a pair is the one of
+    /// several seeds that differs most from the runs before it.
     pub fn pairs(
         &self,
         count: u64,
         seeds_each: u64,
         tally: &mut Tally,
     ) -> Option<(Vec<[Base; 2]>, Vec<Base>)> {
-        let (mut known, mut races) = ([BTreeSet::new(), BTreeSet::new()], Vec::new());
-        let mut choose = |pair: u64, side: usize| {
+        let mut known_alone = BTreeSet::new();
+        let mut known_busy = BTreeSet::new();
+        let mut races = Vec::new();
+        let mut choose = |pair: u64, side: Side| {
+            let is_alone = side == Side::Alone;
             let mut all = Vec::new();
             let seeds = if pair < CHOSEN_PAIRS { seeds_each as usize } else { 1 };
             for seed in (pair * seeds_each..).take(seeds) {
-                let workload = if side == 0 { self.alone(seed) } else { self.busy(pair, seed) };
-                // The last client has waited longest. The first one is the holder of the other pairs.
+                let workload = if is_alone { self.alone(seed) } else { self.busy(pair, seed) };
+                // The last client has waited longest. The first one is the holder of the other
+                // pairs.
                 let place =
-                    if side == 0 || pair == 1 { 0 } else { usize::from(workload.clients) - 1 };
+                    if is_alone || pair == 1 { 0 } else { usize::from(workload.clients) - 1 };
                 all.push(self.watch(workload, place, tally)?);
             }
-            let known = &mut known[side];
-            let best = (0..all.len())
-                .min_by_key(|place| Reverse(all[*place].features.difference(known).count()))?;
-            let best = all.remove(if pair == 0 && side == 0 { 0 } else { best });
+            let known = if is_alone { &mut known_alone } else { &mut known_busy };
+            let new_features = |base: &Base| base.features.difference(known).count();
+            let best = (0..all.len()).min_by_key(|place| Reverse(new_features(&all[*place])))?;
+            let best = all.remove(if pair == 0 && is_alone { 0 } else { best });
             known.extend(best.features.iter().cloned());
             if pair == 0 && seeds_each > 1 {
                 let own = best.races.iter().take(MORE_MOMENTS);
@@ -201,13 +250,13 @@ impl Conditions<'_> {
             Some(best)
         };
         let pairs = (0..count)
-            .map(|pair| Some([choose(pair, 0)?, choose(pair, 1)?]))
+            .map(|pair| Some([choose(pair, Side::Alone)?, choose(pair, Side::Busy)?]))
             .collect::<Option<_>>()?;
         Some((pairs, races))
     }
 
-    /// Returns the run in which two messages arrive in the other order, with only the moment before they do. Few seeds
-    /// have that order by chance.
+    /// Returns the run in which two messages arrive in the other order, with only the moment before
+    /// they do. Few seeds have that order by chance.
     fn overtaken(&self, base: &Base, race: &[Moment; 2], tally: &mut Tally) -> Option<Base> {
         let [first, second] = race;
         let groups = Groups { one: vec![first.peer.clone()], other: vec![base.client.clone()] };
@@ -220,8 +269,8 @@ impl Conditions<'_> {
         Some(Base { moments: vec![second.clone()], ..other })
     }
 
-    /// Returns the run of the same client with work that ends just before its first renewal. That client has the least
-    /// of its lease left when it writes.
+    /// Returns the run of the same client with work that ends just before its first renewal. That
+    /// client has the least of its lease left when it writes.
     pub fn ending_before_renewal(&self, base: &Base, tally: &mut Tally) -> Option<Base> {
         let workload = *base.workload();
         let work =
@@ -229,12 +278,13 @@ impl Conditions<'_> {
         (work < workload.work).then(|| self.watch(Workload { work, ..workload }, 0, tally))?
     }
 
-    /// Returns runs in which a client has waited for so long that its next renewal is due at its grant, just after it, and
-    /// just after its write. There are none unless its lease has begun before the wait.
+    /// Returns runs in which a client has waited for so long that its next renewal is due at its
+    /// grant, just after it, and just after its write. There are none unless its lease has begun
+    /// before the wait.
     pub fn waiting_for_renewal(&self, alone: &Base, tally: &mut Tally) -> Vec<Base> {
         let facts = self.subject.facts();
-        if !(facts.has_sessions && facts.has(Need::Renewal) && facts.permits == 1) || facts.is_role
-        {
+        let renews_session = facts.has_sessions && facts.has(Need::Renewal);
+        if !renews_session || facts.permits != 1 || facts.is_role {
             return Vec::new();
         }
         let workload = Workload { clients: 2, ..self.busy(0, alone.workload().seed) };
@@ -242,23 +292,16 @@ impl Conditions<'_> {
         let long = self.watch(long, 0, tally);
         let Some(renewal) = long.as_ref().and_then(Base::first_renewal) else { return Vec::new() };
         let period = renewal.at.saturating_sub(alone.workload().opens);
-        // The first client works or stops for as long as the second one is to wait. It stands for a queue of clients.
-        let after_wait = |wait: Duration, tally: &mut Tally| {
-            let rivals_come = workload.opens + alone.lead + workload.work.saturating_sub(wait);
-            let writes = alone.works_from + workload.work.saturating_sub(JUST_BEFORE);
-            let stop = wait.checked_sub(workload.work).filter(|it| !it.is_zero());
-            let pause = stop
-                .map(|it| fault(writes, Some(it), Action::Pause { node: alone.client.clone() }));
-            let faults: Vec<Fault> = self.faults.iter().cloned().chain(pause).collect();
-            let workload = Workload { rivals_come, ..workload };
-            Conditions { faults: &faults, ..*self }.watch(workload, 1, tally)
-        };
-        // Each run shows by how much its wait has missed. `step` finds the time at which the renewal shall be due.
-        let mut aligned = |step: fn(&Base) -> Option<Duration>| {
+
+        // Each run shows by how much its wait has missed. `step` finds the time at which the
+        // renewal shall be due.
+        let mut aligned = |step: TimeOfStep| {
             let mut wait = period.saturating_sub(workload.work.min(period / 2));
             let mut best: Option<(Duration, Base)> = None;
             for _ in 0..ALIGNMENTS {
-                let base = after_wait(wait, tally).filter(|it| it.calm.kinds.is_empty())?;
+                let base = self
+                    .after_wait(alone, workload, wait, tally)
+                    .filter(|it| it.calm.kinds.is_empty())?;
                 let due = step(&base)?;
                 let renewals = base.timed.iter().filter(|it| it.kind.name == renewal.kind.name);
                 // A client that renews with each request has sent none.
@@ -267,36 +310,44 @@ impl Conditions<'_> {
                 wait = (wait + near)
                     .checked_sub(due)
                     .unwrap_or_else(|| wait + near + period - due.min(wait + near + period));
-                if best.as_ref().is_none_or(|best| miss < best.0) {
+                if best.as_ref().is_none_or(|(least_miss, _)| miss < *least_miss) {
                     best = Some((miss, base));
                 }
                 if miss < JUST_BEFORE / 8 {
                     break;
                 }
             }
-            best.filter(|it| it.0 < period / 8).map(|it| it.1.around_first_hold())
+            let (miss, base) = best?;
+            (miss < period / 8).then(|| base.around_first_hold())
         };
-        let steps: [fn(&Base) -> Option<Duration>; 3] = [
-            |it| Some(it.own_grant? + JUST_BEFORE),
-            |it| {
-                it.first_hold
-                    .iter()
-                    .rfind(|it| it.kind.is_of_store && it.kind.phase == Phase::Sent)
-                    .map(|it| it.at + JUST_BEFORE)
-            },
-            |it| {
-                it.first_hold
-                    .iter()
-                    .rfind(|it| it.kind.phase == Phase::Coming && it.kind.state == State::Waiting)
-                    .map(|it| (it.at + it.unread_until) / 2)
-            },
-        ];
+        let steps: [TimeOfStep; 3] = [just_after_grant, just_after_write, grant_on_its_way];
         steps.into_iter().filter_map(&mut aligned).collect()
+    }
+
+    /// Returns the base run of a second client that waits for this time. The first client works or
+    /// stops for so long. It stands for a queue of clients.
+    fn after_wait(
+        &self,
+        alone: &Base,
+        workload: Workload,
+        wait: Duration,
+        tally: &mut Tally,
+    ) -> Option<Base> {
+        let rivals_come = workload.opens + alone.lead + workload.work.saturating_sub(wait);
+        let writes = alone.works_from + workload.work.saturating_sub(JUST_BEFORE);
+        let mut faults = self.faults.to_vec();
+        if wait > workload.work {
+            let pause = Action::Pause { node: alone.client.clone() };
+            faults.push(fault(writes, Some(wait - workload.work), pause));
+        }
+        let workload = Workload { rivals_come, ..workload };
+        Conditions { faults: &faults, ..*self }.watch(workload, 1, tally)
     }
 
     /// Returns a base run like this one under another seed.
     pub fn again(&self, like: &Base, seed: u64, tally: &mut Tally) -> Option<Base> {
-        let (old, opens) = (*like.workload(), self.alone(seed).opens);
+        let old = *like.workload();
+        let opens = self.alone(seed).opens;
         let facts = self.subject.facts();
         let rivals_come = match like.is_alone() {
             // A rival that watches the holder's renewals has to begin before the fault.
@@ -319,7 +370,8 @@ impl Conditions<'_> {
 
     /// Returns the base run of a hint, with only the moments of its kind.
     pub fn hinted(&self, hint: &Hint, tally: &mut Tally) -> Option<Base> {
-        let (old, faults) = (hint.calm.workload, &hint.calm.faults);
+        let old = hint.calm.workload;
+        let faults = &hint.calm.faults;
         if old.opens < self.opens || old.settings != self.settings {
             return None;
         }
@@ -351,40 +403,68 @@ impl Conditions<'_> {
         tally: &mut Tally,
     ) -> Option<Base> {
         let facts = self.subject.facts();
-        let is_alone = workload.rivals_come == NEVER;
-        let renews = facts.has(Need::Renewal) && (facts.is_role || facts.has_sessions && !is_alone);
-        let renewals = if renews { facts.usual_lease() } else { Duration::ZERO };
-        let least = workload.opens.max(times.end)
-            + renewals.min(facts.stuck_after)
-            + if is_alone { Duration::ZERO } else { 2 * facts.every };
-        let turn = workload.work + workload.idle.unwrap_or_default().1 + facts.round + facts.every;
-        let most = least + (u32::from(workload.clients) + 1) * turn + SLOW_ORDER;
+        let may_end = self.times_to_end(&workload, times.end);
         let orders = if place == 0 && workload.idle.is_some() { 2 } else { 1 };
 
-        let (mut clients, mut read, mut placed) = (None, 0, 0);
+        let mut clients = None;
+        let mut read = 0;
+        let mut placed = 0;
         let mut next = |history: &History, now: Duration| {
             let clients = clients.get_or_insert_with(|| Clients::of(history));
             for record in &history.records()[read..] {
                 placed += u32::from(clients.follow(history, record) == Some(Step::Ordered));
             }
             read = history.records().len();
-            let own =
-                clients.all().nth(place).or(clients.all().last()).map_or(0, |it| it.1.finished);
-            // A leader makes no room, and a client that polls may never find the lock free.
-            let is_done = own >= orders
-                || placed > 2 * orders * u32::from(workload.clients)
-                || (facts.is_role && placed > 1);
-            let step = (now.saturating_sub(workload.opens) / 64).max(AT_ONCE.0);
-            (now < most && !(is_done && now >= least)).then(|| (now + step).max(workload.opens))
+            let own = clients.all().nth(place).or(clients.all().last());
+            let has_finished = own.map_or(0, |client| client.finished) >= orders;
+            // A client that polls may never find the lock free, and a leader makes no room.
+            let is_starved = placed > 2 * orders * u32::from(workload.clients);
+            let has_leader = facts.is_role && placed > 1;
+            let is_done = has_finished || is_starved || has_leader;
+            let ends = now >= may_end.end || is_done && now >= may_end.start;
+            let step = (now.saturating_sub(workload.opens) / 64).max(AT_ONCE_LEAST);
+            (!ends).then(|| (now + step).max(workload.opens))
         };
         let experiment =
             Experiment { workload, faults: self.faults.to_vec(), ..Experiment::default() };
-        let key = (&experiment, (place, times.clone()));
-        self.subject.memory().bases.recall(self.subject, key, tally, || {
+        let key = BaseKey { place, times: times.clone() };
+        self.subject.memory().bases.recall(self.subject, &experiment, key, tally, || {
             // A poll is a moment too.
             let ran = self.subject.run(&experiment, Skips::Ticks, &mut next)?;
             let calm = Shown::of(experiment.clone(), time(ran.history.end()), ran.kinds.clone());
             Ok((Base::of(facts, calm, &ran.history, place, times.start), ran))
         })
     }
+
+    /// Returns the earliest and the latest end of a base run.
+    fn times_to_end(&self, workload: &Workload, not_before: Duration) -> Range<Duration> {
+        let facts = self.subject.facts();
+        let is_alone = workload.rivals_come == NEVER;
+        let lease_spans_orders = facts.is_role || facts.has_sessions && !is_alone;
+        let renews = facts.has(Need::Renewal) && lease_spans_orders;
+        let renewals = if renews { facts.usual_lease() } else { Duration::ZERO };
+        let ticks = if is_alone { Duration::ZERO } else { 2 * facts.every };
+        let earliest = workload.opens.max(not_before) + renewals.min(facts.stuck_after) + ticks;
+        let turn = workload.work + workload.longest_idle() + facts.round + facts.every;
+        earliest..earliest + (u32::from(workload.clients) + 1) * turn + SLOW_ORDER
+    }
+}
+
+/// Returns bounds for [`Workload::idle`] that have the same ratio as [`AT_ONCE`].
+fn idle_up_to(most: Duration) -> (Duration, Duration) {
+    (most / 10, most)
+}
+
+fn just_after_grant(base: &Base) -> Option<Duration> {
+    Some(base.own_grant? + JUST_BEFORE)
+}
+
+fn just_after_write(base: &Base) -> Option<Duration> {
+    let is_to_store = |it: &&Moment| it.kind.is_of_store && it.kind.phase == Phase::Sent;
+    Some(base.first_hold.iter().rfind(is_to_store)?.at + JUST_BEFORE)
+}
+
+fn grant_on_its_way(base: &Base) -> Option<Duration> {
+    let grant = base.first_hold.iter().rfind(|it| it.is(Phase::Coming, State::Waiting))?;
+    Some((grant.at + grant.unread_until) / 2)
 }

@@ -1,4 +1,9 @@
 //! Follows what each client does, by its notes.
+//!
+//! For example, the notes `Acquiring`, `Acquired`, `Releasing` and `Released` take a client through
+//! waiting, holding and releasing back to idle.
+//!
+//! A state is what the client believes. A client whose key has expired still counts as a holder.
 
 use fencepost_core::machine::NodeId;
 use fencepost_core::note::Note;
@@ -15,8 +20,9 @@ pub enum State {
     Dead,
 }
 
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug)]
 pub struct Client {
+    pub node: NodeId,
     pub state: State,
     /// The numbers of its holds that have not ended.
     holds: Vec<u32>,
@@ -36,26 +42,26 @@ pub enum Step {
 
 /// The clients of one run, by their node.
 #[derive(Debug, Default)]
-pub struct Clients(Vec<(NodeId, Client)>);
+pub struct Clients(Vec<Client>);
 
 impl Clients {
     pub fn of(history: &History) -> Self {
         let nodes = (0..).map(NodeId).take(history.nodes.len());
         let clients = nodes.filter(|node| history.role(*node) == Some(Role::Client));
-        Self(clients.map(|node| (node, Client::default())).collect())
+        Self(clients.map(Client::new).collect())
     }
 
-    pub fn all(&self) -> impl Iterator<Item = &(NodeId, Client)> {
+    pub fn all(&self) -> impl Iterator<Item = &Client> {
         self.0.iter()
     }
 
     pub fn get(&self, node: NodeId) -> Option<&Client> {
-        self.0.iter().find(|it| it.0 == node).map(|it| &it.1)
+        self.0.iter().find(|it| it.node == node)
     }
 
     /// Returns the number of clients that believe that they hold a lock.
     pub fn holding(&self) -> usize {
-        self.0.iter().filter(|it| !it.1.holds.is_empty()).count()
+        self.0.iter().filter(|it| !it.holds.is_empty()).count()
     }
 
     /// It is inlined because most records are of another kind, and need no call.
@@ -67,7 +73,7 @@ impl Clients {
     }
 
     fn take(&mut self, history: &History, record: &Record) -> Option<Step> {
-        let client = &mut self.0.iter_mut().find(|it| it.0 == record.node)?.1;
+        let client = self.0.iter_mut().find(|it| it.node == record.node)?;
         let (state, step) = match history.note_of(record) {
             None => {
                 client.holds.clear();
@@ -100,6 +106,10 @@ impl Clients {
 }
 
 impl Client {
+    const fn new(node: NodeId) -> Self {
+        Self { node, state: State::Idle, holds: Vec::new(), left: 0, finished: 0 }
+    }
+
     fn leave(&mut self, ends: impl Fn(u32) -> bool) -> Option<Step> {
         let held = !self.holds.is_empty();
         self.holds.retain(|hold| !ends(*hold));

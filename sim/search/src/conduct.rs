@@ -1,4 +1,11 @@
-//! Reads from a run what the client did under the faults. The next run of an attempt aims at these times.
+//! Reads from a run what the client did under the faults. The next run of an attempt aims at these
+//! times.
+//!
+//! For example, a holder learns after 20 s of its 60 s of work that it has lost the lock, and does
+//! not write. That run loses no data. So this module proposes a run whose work ends just before
+//! then.
+//!
+//! It follows only the client's first hold that has not ended before the faults begin.
 
 use std::time::Duration;
 
@@ -19,23 +26,39 @@ use crate::subject::Experiment;
 /// What the client of the spot did under the faults.
 #[derive(Clone)]
 pub struct Conduct {
-    /// When its write was sent, when it arrived, and the name of the store.
-    pub write: Option<(Duration, Duration, String)>,
+    pub write: Option<Write>,
     /// Whether no other client got the lock before its hold had ended.
     pub was_unrivalled: bool,
-    /// If a write has arrived after its hold and just before the next grant, the same run in which that write takes as
-    /// long as the slowest message before the fault.
+    /// If a write has arrived after its hold and just before the next grant, the same run in which
+    /// that write takes as long as the slowest message before the fault.
     pub with_slowest_write: Option<Experiment>,
-    /// Whether a session has ended after an outage and its next grant. It may have had the lock by that session.
+    /// Whether a session has ended after an outage and its next grant. It may have had the lock by
+    /// that session.
     pub races_session: bool,
-    /// When it had finished its release, and when a message that it had given up arrived after that.
-    pub straggler: Option<(Duration, Duration)>,
+    pub straggler: Option<Straggler>,
     /// When its hold ended.
     pub left: Option<Duration>,
     /// If it has stopped without a write, the same run with work that ends just before that.
     pub with_shorter_work: Option<Experiment>,
-    /// The time from the grant of a rival until its own, if that rival came after the fault and has left before.
+    /// The time from the grant of a rival until its own, if that rival came after the fault and has
+    /// left before.
     pub rival_is_early_by: Option<Duration>,
+}
+
+/// A write of the client that has reached its store.
+#[derive(Clone)]
+pub struct Write {
+    pub sent: Duration,
+    pub arrived: Duration,
+    pub store: String,
+}
+
+/// A message that the client had given up, and that has arrived after its release.
+#[derive(Clone, Copy)]
+pub struct Straggler {
+    /// When the client had finished its release.
+    pub released: Duration,
+    pub arrived: Duration,
 }
 
 impl Spot<'_> {
@@ -46,7 +69,8 @@ impl Spot<'_> {
         history: &History,
         before_faults: &dyn Fn() -> Option<History>,
     ) -> Conduct {
-        let (base, is_role) = (self.base, self.facts.is_role);
+        let base = self.base;
+        let is_role = self.facts.is_role;
         let all = holds(history);
         let own = all
             .iter()
@@ -58,12 +82,12 @@ impl Spot<'_> {
         let next = own.and_then(|own| all.get(own + 1)).map(|it| time(it.from));
         let with_slowest_write = left.zip(next).and_then(|(left, next)| {
             let is_racing = |at: Duration| left < at && (at..at + base.lead).contains(&next);
-            let (sent, _, store) = all_writes.iter().find(|it| is_racing(it.1))?;
+            let Write { sent, store, .. } = all_writes.iter().find(|it| is_racing(it.arrived))?;
             // The slowest message may be a heartbeat or a poll.
             let whole = if history.lacks_messages() { Some(before_faults()?) } else { None };
             self.slowed(placed, whole.as_ref().unwrap_or(history), *sent, store)
         });
-        let mut writes = all_writes.into_iter().filter(|(sent, ..)| {
+        let mut writes = all_writes.into_iter().filter(|Write { sent, .. }| {
             *sent >= from && left.is_none_or(|left| *sent <= left + base.lead)
         });
         // The last write of a leader before it stops is the latest one.
@@ -72,17 +96,11 @@ impl Spot<'_> {
         let with_shorter_work = own
             .filter(|_| has_stopped)
             .and_then(|own| self.shortened(placed, history, &all[..=own]));
-        let earlier =
-            own.and_then(|own| all[..own].last()).filter(|it| time(it.from) > placed.begins);
-        let rival_is_early_by = hold.zip(earlier).filter(|(own, rival)| rival.until <= own.from);
-        let rival_is_early_by =
-            rival_is_early_by.map(|(own, rival)| own.from.saturating_since(rival.from));
+        let rival_is_early_by = own.and_then(|own| rival_is_early_by(placed, &all[..=own]));
         let was_unrivalled = hold
             .is_some_and(|own| all.iter().all(|it| it.node == own.node || it.from >= own.until));
-        let ends = |it: &Note| matches!(it, Note::ZooKeeper { event: "session-expired", .. });
-        let races_session = placed.back.is_some()
-            && from > placed.begins
-            && history.notes().any(|it| ends(it.2) && time(it.1.at) > from);
+        let races_session =
+            placed.back.is_some() && from > placed.begins && session_expires_after(history, from);
         Conduct {
             races_session,
             straggler: self.straggler(placed, history),
@@ -95,8 +113,8 @@ impl Spot<'_> {
         }
     }
 
-    /// Returns all writes of the client that have arrived, see [`Conduct::write`].
-    fn writes(&self, history: &History) -> Vec<(Duration, Duration, String)> {
+    /// Returns all writes of the client that have arrived.
+    fn writes(&self, history: &History) -> Vec<Write> {
         let client = history.nodes.iter().position(|it| *it == self.base.client);
         let mut all = Vec::new();
         for record in history.records() {
@@ -106,17 +124,18 @@ impl Spot<'_> {
                 && is_write(&message.message)
             {
                 let store = history.name(message.to).to_owned();
-                all.push((time(history.sent_at(message)), time(record.at), store));
+                let sent = time(history.sent_at(message));
+                all.push(Write { sent, arrived: time(record.at), store });
             }
         }
         all
     }
 
-    fn straggler(&self, placed: &Placed, history: &History) -> Option<(Duration, Duration)> {
-        let (id, done, _) = history.notes().find(|(_, it, note)| {
+    fn straggler(&self, placed: &Placed, history: &History) -> Option<Straggler> {
+        let (id, done, _) = history.notes().find(|(_, record, note)| {
             matches!(note, Note::Released { .. })
-                && time(it.at) > placed.begins
-                && history.name(it.node) == self.base.client
+                && time(record.at) > placed.begins
+                && history.name(record.node) == self.base.client
         })?;
         let is_old = |it: &Envelope| {
             it.from == done.node && it.sent < id && time(history.sent_at(it)) < placed.over
@@ -124,9 +143,10 @@ impl Spot<'_> {
         let mut later = history.records()[id.0 as usize..].iter();
         let last = later
             .rfind(|it| matches!(it.event, Event::Delivered(it) if is_old(history.message(it))))?;
-        Some((time(done.at), time(last.at)))
+        Some(Straggler { released: time(done.at), arrived: time(last.at) })
     }
 
+    /// See [`Conduct::with_slowest_write`].
     fn slowed(
         &self,
         placed: &Placed,
@@ -134,7 +154,8 @@ impl Spot<'_> {
         sent: Duration,
         store: &str,
     ) -> Option<Experiment> {
-        let (from, to) = (self.base.client.clone(), store.to_owned());
+        let from = self.base.client.clone();
+        let to = store.to_owned();
         let before = history.records().iter().take_while(|it| time(it.at) < placed.begins);
         let latencies = before.filter_map(|record| {
             let Event::Delivered(id) = record.event else { return None };
@@ -149,14 +170,16 @@ impl Spot<'_> {
 
     /// Returns the run in which the work ends just before the last of these holds has ended.
     fn shortened(&self, placed: &Placed, history: &History, holds: &[Hold]) -> Option<Experiment> {
-        let (base, (own, earlier)) = (self.base, holds.split_last()?);
+        let base = self.base;
+        let (own, earlier) = holds.split_last()?;
         let reads_within = base.works_from.saturating_sub(*base.grants.first()?);
         let work =
             own.until.saturating_since(own.from).checked_sub(reads_within + 2 * JUST_BEFORE)?;
         let saved = placed.experiment.workload.work.checked_sub(work)?;
         let mut shorter = placed.experiment.clone();
         shorter.workload.work = work;
-        // All clients have the same work. The earlier holders wait for their writes instead, so that they leave on time.
+        // All clients have the same work. The earlier holders wait for their writes instead, so
+        // that they leave on time.
         for hold in earlier {
             let is_own = |it: &&Envelope| {
                 it.from == hold.node && history.sent_at(it) > hold.from && is_write(&it.message)
@@ -178,6 +201,19 @@ impl Spot<'_> {
         }
         Some(shorter)
     }
+}
+
+/// See [`Conduct::rival_is_early_by`]. The last of the holds is the client's own.
+fn rival_is_early_by(placed: &Placed, holds: &[Hold]) -> Option<Duration> {
+    let [.., rival, own] = holds else { return None };
+    let is_early = time(rival.from) > placed.begins && rival.until <= own.from;
+    is_early.then(|| own.from.saturating_since(rival.from))
+}
+
+fn session_expires_after(history: &History, from: Duration) -> bool {
+    history.notes().any(|(_, record, note)| {
+        matches!(note, Note::ZooKeeper { event: "session-expired", .. }) && time(record.at) > from
+    })
 }
 
 fn is_write(message: &Message) -> bool {

@@ -1,4 +1,9 @@
 //! Ends a run when its faults can do no more harm, or when no client gets the lock any more.
+//!
+//! For example, busy clients meet a cut of 4 s. The run goes on until the cut is over, the messages
+//! that it has kept back have arrived, and two more grants have had no overlap.
+//!
+//! The search does not see harm that would come after that end.
 
 use std::time::Duration;
 
@@ -16,11 +21,21 @@ use crate::subject::{Facts, NEVER};
 /// A run of busy clients goes on for this many grants without an overlap.
 const CLEAN_GRANTS: u32 = 2;
 
-/// Readers overlap all the time, and a client that does not wait may never get its turn. Such a run ends after this many grants.
+/// Readers overlap all the time, and a client that does not wait may never get its turn. Such a run
+/// ends after this many grants.
 const MOST_GRANTS: u32 = 12;
 
 /// The shortest time between two looks at a run.
 const STEP: Duration = Duration::from_millis(20);
+
+/// The wait of a rival for its first grant after the fault.
+#[derive(Clone, Copy, Default)]
+pub struct Blocked {
+    /// It counts from the fault, or from the end of a later hold.
+    pub length: Duration,
+    /// The time of the grant, or the end of a run without one.
+    pub until: Duration,
+}
 
 /// Watches a run while it goes on.
 pub struct Ending<'e> {
@@ -36,14 +51,14 @@ pub struct Ending<'e> {
     over: Duration,
     /// The messages from and to clients that a fault still keeps back.
     delayed: Vec<MessageId>,
-    /// The grants since `over` or a late message, and those of them since the last overlap. The orders of a leader count too.
+    /// The grants since `over` or a late message, and those of them since the last overlap. The
+    /// orders of a leader count too.
     grants: u32,
     clean_grants: u32,
     last_step: Duration,
     /// Since when the lock has had no holder.
     free_since: Duration,
-    /// The time from the fault or from the end of a hold until the first grant after the fault, and that grant's time.
-    pub blocked: Option<(Duration, Duration)>,
+    pub blocked: Option<Blocked>,
     /// Whether the run has ended because no client got the lock.
     pub stays_blocked: bool,
 }
@@ -87,18 +102,20 @@ impl<'e> Ending<'e> {
         let is_settled =
             now > self.over && self.delayed.is_empty() && self.is_settled(&clients, now);
         let workload = &self.placed.experiment.workload;
-        let turn = workload.work + workload.idle.unwrap_or_default().1 + 2 * self.base.lead;
+        let turn = workload.work + workload.longest_idle() + 2 * self.base.lead;
         self.stays_blocked =
             !is_settled && now > self.over.max(self.last_step + turn) + self.patience;
         if self.stays_blocked && self.blocked.is_none() {
-            self.blocked = Some((now.saturating_sub(self.free_since), now));
+            self.blocked =
+                Some(Blocked { length: now.saturating_sub(self.free_since), until: now });
         }
         self.clients = Some(clients);
         let step = (now.saturating_sub(self.over) / 64).max(STEP);
         (!is_settled && !self.stays_blocked).then(|| (now + step).max(self.over))
     }
 
-    /// TCP waits for at most as long as a cut has lasted. A message that is not there by then has no receiver.
+    /// TCP waits for at most as long as a cut has lasted. A message that is not there by then has
+    /// no receiver.
     fn delays_until(&self) -> Duration {
         let lasted = self.placed.over.saturating_sub(self.placed.begins);
         self.over + (lasted + Duration::from_secs(1)).min(MAX_RETRANSMISSION_TIMEOUT)
@@ -119,14 +136,18 @@ impl<'e> Ending<'e> {
             {
                 self.delayed.retain(|it| *it != id);
                 // A late message needs some more grants to do its harm.
-                (self.grants, self.clean_grants, self.last_step) = (0, 0, at);
+                self.grants = 0;
+                self.clean_grants = 0;
+                self.last_step = at;
             }
             // The time of a fault that waits for an event is known only now.
             Event::FaultBegan(id)
                 if matches!(self.placed.experiment.faults[id.0 as usize].start, Start::When(_)) =>
             {
                 self.over = self.over.max(at + self.placed.over - self.placed.begins);
-                (self.grants, self.clean_grants, self.blocked) = (0, 0, None);
+                self.grants = 0;
+                self.clean_grants = 0;
+                self.blocked = None;
                 self.free_since = at;
             }
             _ => {
@@ -138,9 +159,10 @@ impl<'e> Ending<'e> {
     }
 
     fn take(&mut self, step: Step, record: &Record, clients: &Clients, is_own: bool) {
-        let (facts, at) = (self.facts, time(record.at));
-        let is_progress =
-            step == Step::Granted || step == Step::Ordered && (facts.is_role || !facts.is_lock);
+        let facts = self.facts;
+        let at = time(record.at);
+        let counts_orders = facts.is_role || !facts.is_lock;
+        let is_progress = step == Step::Granted || step == Step::Ordered && counts_orders;
         if is_progress {
             let is_clean =
                 self.delayed.is_empty() && clients.holding() <= usize::from(facts.permits);
@@ -148,11 +170,12 @@ impl<'e> Ending<'e> {
             self.clean_grants = if is_clean && at > self.over { self.clean_grants + 1 } else { 0 };
             self.last_step = at;
         }
-        if step == Step::Granted && at > self.placed.begins && self.blocked.is_none() && !is_own {
+        let is_grant_to_rival = step == Step::Granted && !is_own;
+        if is_grant_to_rival && at > self.placed.begins && self.blocked.is_none() {
             let is_free = clients.holding() <= usize::from(facts.permits);
             let free_for =
                 if is_free { at.saturating_sub(self.free_since) } else { Duration::ZERO };
-            self.blocked = Some((free_for, at));
+            self.blocked = Some(Blocked { length: free_for, until: at });
         }
         if step == Step::Left {
             self.free_since = self.free_since.max(at);
@@ -168,24 +191,23 @@ impl<'e> Ending<'e> {
     /// Whether the run is about one order of the client, so that no later one matters.
     fn is_single_order(&self) -> bool {
         let facts = self.facts;
-        self.placed.experiment.workload.idle.is_none()
-            && facts.is_lock
-            && !facts.is_role
-            && facts.every.is_zero()
+        let is_plain_lock = facts.is_lock && !facts.is_role && !facts.is_job();
+        is_plain_lock && self.placed.experiment.workload.idle.is_none()
     }
 
     fn is_settled(&self, clients: &Clients, now: Duration) -> bool {
-        let mut alive = clients.all().filter(|it| it.1.state != State::Dead).peekable();
+        let mut alive = clients.all().filter(|it| it.state != State::Dead).peekable();
         if alive.peek().is_none() {
             return true;
         }
         if self.is_single_order() {
-            let own = clients.all().nth(self.base.place).map(|it| &it.1);
+            let own = clients.all().nth(self.base.place);
             let is_done = own.is_some_and(|it| it.finished > 0 || it.state == State::Dead);
             // A write can follow the release.
             let is_quiet = now > self.last_step.max(self.over) + self.base.lead;
-            return is_quiet && (is_done && self.clean_grants > 0 || alive.all(|it| it.1.left > 0))
-                || self.grants >= MOST_GRANTS;
+            let is_handed_over = is_done && self.clean_grants > 0;
+            let have_all_left = alive.all(|it| it.left > 0);
+            return is_quiet && (is_handed_over || have_all_left) || self.grants >= MOST_GRANTS;
         }
         now > self.over + self.placed.aftermath
             && (self.clean_grants >= CLEAN_GRANTS || self.grants >= MOST_GRANTS)

@@ -1,7 +1,11 @@
-//! Tries every fault of one table at every kind of message. The search knows no lock and no product.
+//! Tries every fault of one table at every kind of message. The search knows no lock and no
+//! product.
 //!
-//! A run with the same seed is the same until its first fault. So a run without faults, a *base run*, shows the
-//! moments at which a fault can begin in later runs.
+//! A run with the same seed is the same until its first fault. So a run without faults, a *base
+//! run*, shows the moments at which a fault can begin in later runs.
+//!
+//! A *margin* is the smallest size of a fault that breaks the lock, such as a pause of 29.8 s. A
+//! *case* is a fault with given sizes, such as a restart of the server.
 //!
 //! ```text
 //! subject    the thing under test, and the description of one run
@@ -16,7 +20,7 @@
 //! conduct    what the client did in such a run, so that the next run can aim at its write
 //! ending     ends a run when nothing more can go wrong
 //! memory     remembers what runs have shown, so that a repeat costs no time
-//! strategy/  the order of the attempts: for a margin, for a case, and for the sum of the user's limits
+//! strategy/  the order of the attempts: for a margin, a case, and the sum of the user's limits
 //! search     puts these together
 //! words      sizes and results, as an answer has them
 //! ```

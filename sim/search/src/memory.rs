@@ -1,7 +1,10 @@
 //! Remembers what runs have shown, because the strategies often ask for the same run.
 //!
-//! A remembered run counts against the budgets as if it had run again. So no result depends on what the memory has, or on
-//! the thread that has filled it.
+//! A remembered run counts against the budgets as if it had run again. So no result depends on what
+//! the memory has, or on the thread that has filled it.
+//!
+//! For example, two cases that repeat a near miss under seed 200 share that base run. The memory
+//! keeps no histories, and a full table takes no more runs.
 
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
@@ -25,8 +28,14 @@ pub struct Memory {
     pub(crate) replays: Table<(), Vec<ViolationKind>>,
 }
 
-/// The place of the client, and the times at which the run has to go on.
-type BaseKey = (usize, std::ops::Range<Duration>);
+/// All that a base run depends on, beside its experiment.
+#[derive(PartialEq)]
+pub(crate) struct BaseKey {
+    /// The place of the client among all clients.
+    pub place: usize,
+    /// The times at which the run has to go on.
+    pub times: std::ops::Range<Duration>,
+}
 
 /// All that a run with faults depends on, beside its experiment.
 #[derive(PartialEq)]
@@ -83,16 +92,18 @@ impl<K, V> Default for Table<K, V> {
 }
 
 impl<K: PartialEq, V: Kept> Table<K, V> {
-    /// Returns what `run` reads from a run of the experiment, and counts that run. `None` if it has no verdict.
+    /// Returns what `run` reads from a run of the experiment, and counts that run. `None` if it has
+    /// no verdict.
     pub fn recall(
         &self,
         subject: &dyn Subject,
-        (experiment, key): (&Experiment, K),
+        experiment: &Experiment,
+        key: K,
         tally: &mut Tally,
         run: impl FnOnce() -> Result<(V, Ran), String>,
     ) -> Option<V> {
-        let (hash, lock) =
-            (hash(experiment), || self.0.lock().unwrap_or_else(PoisonError::into_inner));
+        let hash = hash(experiment);
+        let lock = || self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let is_same = |it: &&Entry<K, V>| it.key == key && it.experiment == *experiment;
         if let Some(known) = lock().by_hash.get(&hash).and_then(|all| all.iter().find(is_same)) {
             if known.has_refusal {
@@ -109,7 +120,8 @@ impl<K: PartialEq, V: Kept> Table<K, V> {
                 size_of::<Entry<K, V>>() + size_of_val(&experiment.faults[..]) + value.bytes();
             let all = entries.by_hash.get_or_default(hash);
             all.reserve_exact(1);
-            let (experiment, value) = (experiment.clone(), value.clone());
+            let experiment = experiment.clone();
+            let value = value.clone();
             all.push(Entry { experiment, key, value, events, has_refusal });
         }
         Some(value)
@@ -118,13 +130,11 @@ impl<K: PartialEq, V: Kept> Table<K, V> {
 
 /// Only the times count. They tell most experiments apart.
 fn hash(Experiment { workload, faults, .. }: &Experiment) -> u64 {
-    let of_faults = faults.iter().flat_map(|it| {
-        [
-            if let Start::At(at) = it.start { at } else { Duration::ZERO },
-            it.length.unwrap_or_default(),
-        ]
+    let of_faults = faults.iter().flat_map(|fault| {
+        let start = if let Start::At(at) = fault.start { at } else { Duration::ZERO };
+        [start, fault.length.unwrap_or_default()]
     });
-    let times = [workload.rivals_come, workload.work, workload.idle.unwrap_or_default().1];
+    let times = [workload.rivals_come, workload.work, workload.longest_idle()];
     times
         .into_iter()
         .chain(of_faults)

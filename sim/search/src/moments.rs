@@ -1,4 +1,11 @@
-//! Finds the moments of one client in a run without faults: the first and the last message of each kind.
+//! Finds the moments of one client in a run without faults: the first and the last message of each
+//! kind.
+//!
+//! For example, one `SET NX` gives three moments: before the client sends it, while it is on its
+//! way, and while its answer is. A client that polls 50 times has them for its first and its last
+//! poll.
+//!
+//! Messages between two servers give no moments.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -40,7 +47,8 @@ pub struct Moment {
     pub own_server: Option<String>,
     /// Whether the client waits while another one holds the lock.
     pub is_queued: bool,
-    /// Whether the client has just had an input, so that a pause now is like one at an earlier moment.
+    /// Whether the client has just had an input, so that a pause now is like one at an earlier
+    /// moment.
     pub follows_input: bool,
     /// Whether the message is a request that a timer of the client has caused.
     pub is_timed: bool,
@@ -49,6 +57,10 @@ pub struct Moment {
 }
 
 impl Moment {
+    pub(crate) fn is(&self, phase: Phase, state: State) -> bool {
+        self.kind.phase == phase && self.kind.state == state
+    }
+
     /// Whether a timer lets a holder ask its server.
     pub fn is_renewal(&self) -> bool {
         self.is_timed && self.kind.state == State::Holding && !self.kind.is_of_store
@@ -103,11 +115,11 @@ pub fn all(history: &History, client: NodeId, starts: Duration) -> Vec<Moment> {
         own_server: None,
         all: Vec::new(),
     };
-    finder.add(starts + AFTER_START, Phase::Start, (String::new(), false), client, false);
+    finder.add(starts + AFTER_START, Phase::Start, Topic::default(), client, false);
     let mut clients = Clients::of(history);
     let mut keepalives = history.keepalives().iter().peekable();
     for record in history.records() {
-        while let Some((at, [from, to])) = keepalives.next_if(|it| it.0 <= record.at) {
+        while let Some((at, [from, to])) = keepalives.next_if(|(at, _)| *at <= record.at) {
             finder.keepalive(time(*at), *from, *to);
         }
         if clients.follow(history, record).is_some() {
@@ -122,8 +134,8 @@ pub fn all(history: &History, client: NodeId, starts: Duration) -> Vec<Moment> {
     finder.all
 }
 
-/// Keeps the first and the last moment of each kind. Later orders repeat the first ones, so after `repeats_from` only
-/// rare kinds count.
+/// Keeps the first and the last moment of each kind. Later orders repeat the first ones, so after
+/// `repeats_from` only rare kinds count.
 pub fn first_and_last(all: &[Moment], repeats_from: Duration) -> Vec<Moment> {
     let mut kinds: BTreeMap<&Kind, Vec<usize>> = BTreeMap::new();
     all.iter().enumerate().for_each(|(place, it)| kinds.entry(&it.kind).or_default().push(place));
@@ -136,20 +148,22 @@ pub fn first_and_last(all: &[Moment], repeats_from: Duration) -> Vec<Moment> {
     kept.into_iter().map(|place| all[place].clone()).collect()
 }
 
-/// Returns the pairs of messages from two servers that reach the client within this time. Each pair of kinds counts once.
+/// Returns the pairs of messages from two servers that reach the client within this time. Each pair
+/// of kinds counts once.
 pub fn races(all: &[Moment], within: Duration) -> Vec<[Moment; 2]> {
     let mut coming: Vec<&Moment> = all.iter().filter(|it| it.kind.phase == Phase::Coming).collect();
     coming.sort_by_key(|it| it.unread_until);
     let mut known = BTreeSet::new();
     let mut is_race = |first: &Moment, second: &Moment| {
-        let is_follow_up = |it: &Moment| {
-            it.kind.phase == Phase::Sent
-                && it.peer == second.peer
-                && (first.unread_until..second.at).contains(&it.at)
+        let is_follow_up = |request: &Moment| {
+            request.kind.phase == Phase::Sent
+                && request.peer == second.peer
+                && (first.unread_until..second.at).contains(&request.at)
         };
-        first.kind != second.kind
-            && first.peer != second.peer
-            && second.unread_until < first.unread_until + within
+        let are_different = first.kind != second.kind && first.peer != second.peer;
+        let are_close = second.unread_until < first.unread_until + within;
+        are_different
+            && are_close
             && !all.iter().any(is_follow_up)
             && known.insert((first.kind.clone(), second.kind.clone()))
     };
@@ -157,13 +171,21 @@ pub fn races(all: &[Moment], within: Duration) -> Vec<[Moment; 2]> {
     races.map(|two| [two[0].clone(), two[1].clone()]).collect()
 }
 
-/// Returns the name of a request that a timer sends now and then beside the orders, such as the renewal of a session.
+/// Returns the name of a request that a timer sends now and then beside the orders, such as the
+/// renewal of a session.
 pub fn timed_request(all: &[Moment], repeats_from: Duration) -> Option<String> {
     let late =
         || all.iter().filter(|it| it.at >= repeats_from && it.kind.phase == Phase::BeforeSending);
     let is_rare = |name: &str| late().filter(|it| it.kind.name == name).count() <= 2 * RARE;
     let mut timed = late().filter(|it| it.is_timed && !it.kind.is_of_store);
     timed.find(|it| is_rare(&it.kind.name)).map(|it| it.kind.name.clone())
+}
+
+/// The parts of a [`Kind`] that the message decides. The default stands for no message.
+#[derive(Clone, Default)]
+struct Topic {
+    name: String,
+    is_of_store: bool,
 }
 
 struct Finder<'h> {
@@ -178,97 +200,101 @@ struct Finder<'h> {
     last_disk: Option<(NodeId, Duration)>,
     /// The messages on their way to the client, each with the place of its moment.
     coming: Vec<(MessageId, usize)>,
-    /// The name of the client's last request to each node, and whether it is about the stock.
-    requests: BTreeMap<NodeId, (String, bool)>,
+    /// The client's last request to each node.
+    requests: BTreeMap<NodeId, Topic>,
     own_server: Option<NodeId>,
     all: Vec<Moment>,
 }
 
 impl Finder<'_> {
     fn follow(&mut self, record: &Record) {
-        let (history, at) = (self.history, time(record.at));
-        let is_store = |node| history.role(node) == Some(Role::Store);
-        let mut is_chatter = false;
-        let (peer, name, is_of_store) = match record.event {
-            Event::Connecting { peer, .. } if record.node == self.client => {
-                (peer, CONNECT.to_owned(), is_store(peer))
+        let history = self.history;
+        let at = time(record.at);
+        let is_own = record.node == self.client;
+        match record.event {
+            Event::Connecting { peer, .. } if is_own => {
+                let topic = Topic { name: CONNECT.to_owned(), is_of_store: self.is_store(peer) };
+                self.add_around_sending(record, topic, peer, false);
             }
-            Event::Sent(id) if record.node == self.client => {
-                let sent = history.message(id);
-                let is_of_store = is_store(sent.to) || ShopRequest::of(&sent.message).is_some();
-                let is_server = matches!(history.role(sent.to), Some(Role::Server | Role::Replica));
-                is_chatter = sent.message.sort() == Sort::Chatter;
-                if is_server && !is_of_store && !is_chatter {
-                    self.own_server = Some(sent.to);
-                }
-                let name = sent.message.name().into_owned();
-                self.requests.insert(sent.to, (name.clone(), is_of_store));
-                (sent.to, name, is_of_store)
-            }
-            Event::Sent(id) if history.message(id).to == self.client => {
-                let message = &history.message(id).message;
-                let request =
-                    self.requests.get(&record.node).filter(|_| message.sort() == Sort::Answer);
-                let name = format!("{} {}", message.name(), request.map_or("", |it| &it.0));
-                let is_of_store = is_store(record.node) || request.is_some_and(|it| it.1);
+            Event::Sent(id) if is_own => self.client_sends(record, id),
+            Event::Sent(id) if history.message(id).to == self.client => self.peer_sends(record, id),
+            Event::Noted(id) if is_own && matches!(history.note(id), Note::Released { .. }) => {
                 self.is_timed = false;
-                self.coming.push((id, self.all.len()));
-                return self.add(
-                    at + INSTANT,
-                    Phase::Coming,
-                    (name, is_of_store),
-                    record.node,
-                    false,
-                );
+                self.add(at + INSTANT, Phase::Done, Topic::default(), self.client, true);
             }
-            Event::Noted(id)
-                if record.node == self.client
-                    && matches!(history.note(id), Note::Released { .. }) =>
-            {
-                self.is_timed = false;
-                return self.add(
-                    at + INSTANT,
-                    Phase::Done,
-                    (String::new(), false),
-                    self.client,
-                    true,
-                );
-            }
-            Event::Delivered(id) if record.node == self.client => {
-                if let Some(place) = self.coming.iter().position(|it| it.0 == id) {
-                    let coming = &mut self.all[self.coming.swap_remove(place).1];
-                    coming.unread_until = at - INSTANT;
-                    // A fault at these messages ends the order. Only a later one can go unnoticed.
-                    let (kind, from) = (coming.kind.clone(), history.message(id).from);
-                    if kind.is_of_store && !is_store(from) && self.state == State::Holding {
-                        self.add(at + INSTANT, Phase::Working, (kind.name, true), from, true);
-                    }
-                }
-                return;
-            }
-            Event::DiskDone => return self.last_disk = Some((record.node, at)),
-            _ => return,
-        };
-        let cause = record.cause.and_then(|cause| history.record(cause));
-        let follows_input = cause.is_some_and(|it| matches!(it.event, Event::Delivered(_)));
-        let is_request =
-            !is_chatter && name != CONNECT && history.role(peer) != Some(Role::Sentinel);
-        self.is_timed = is_request && cause.is_some_and(|it| it.event == Event::TimerFired);
-        let what = (name, is_of_store);
-        self.add(
-            at.saturating_sub(INSTANT),
-            Phase::BeforeSending,
-            what.clone(),
-            peer,
-            follows_input,
-        );
-        self.add(at + INSTANT, Phase::Sent, what, peer, true);
+            Event::Delivered(id) if is_own => self.client_reads(at, id),
+            Event::DiskDone => self.last_disk = Some((record.node, at)),
+            _ => {}
+        }
     }
 
-    /// The kernel sends a keepalive and answers it in one step. So a fault that is to stop it begins before it.
+    fn is_store(&self, node: NodeId) -> bool {
+        self.history.role(node) == Some(Role::Store)
+    }
+
+    fn client_sends(&mut self, record: &Record, id: MessageId) {
+        let sent = self.history.message(id);
+        let is_of_store = self.is_store(sent.to) || ShopRequest::of(&sent.message).is_some();
+        let is_server = matches!(self.history.role(sent.to), Some(Role::Server | Role::Replica));
+        let is_chatter = sent.message.sort() == Sort::Chatter;
+        if is_server && !is_of_store && !is_chatter {
+            self.own_server = Some(sent.to);
+        }
+        let topic = Topic { name: sent.message.name().into_owned(), is_of_store };
+        self.requests.insert(sent.to, topic.clone());
+        self.add_around_sending(record, topic, sent.to, is_chatter);
+    }
+
+    fn peer_sends(&mut self, record: &Record, id: MessageId) {
+        let message = &self.history.message(id).message;
+        let request = self.requests.get(&record.node).filter(|_| message.sort() == Sort::Answer);
+        let topic = Topic {
+            name: format!("{} {}", message.name(), request.map_or("", |it| &it.name)),
+            is_of_store: self.is_store(record.node) || request.is_some_and(|it| it.is_of_store),
+        };
+        self.is_timed = false;
+        self.coming.push((id, self.all.len()));
+        self.add(time(record.at) + INSTANT, Phase::Coming, topic, record.node, false);
+    }
+
+    fn client_reads(&mut self, at: Duration, id: MessageId) {
+        let Some(entry) = self.coming.iter().position(|(coming, _)| *coming == id) else { return };
+        let (_, place) = self.coming.swap_remove(entry);
+        self.all[place].unread_until = at - INSTANT;
+        let Kind { name, is_of_store, .. } = self.all[place].kind.clone();
+        let from = self.history.message(id).from;
+        // A fault at these messages ends the order. Only a later one can go unnoticed.
+        let is_stock_on_lock_server = is_of_store && !self.is_store(from);
+        if is_stock_on_lock_server && self.state == State::Holding {
+            self.add(at + INSTANT, Phase::Working, Topic { name, is_of_store }, from, true);
+        }
+    }
+
+    /// Adds the moments just before and just after the client sends something.
+    fn add_around_sending(
+        &mut self,
+        record: &Record,
+        topic: Topic,
+        peer: NodeId,
+        is_chatter: bool,
+    ) {
+        let at = time(record.at);
+        let cause = record.cause.and_then(|cause| self.history.record(cause));
+        let follows_input = cause.is_some_and(|it| matches!(it.event, Event::Delivered(_)));
+        let is_request =
+            !is_chatter && topic.name != CONNECT && self.history.role(peer) != Some(Role::Sentinel);
+        self.is_timed = is_request && cause.is_some_and(|it| it.event == Event::TimerFired);
+        let before = at.saturating_sub(INSTANT);
+        self.add(before, Phase::BeforeSending, topic.clone(), peer, follows_input);
+        self.add(at + INSTANT, Phase::Sent, topic, peer, true);
+    }
+
+    /// The kernel sends a keepalive and answers it in one step. So a fault that is to stop it
+    /// begins before it.
     fn keepalive(&mut self, at: Duration, from: NodeId, to: NodeId) {
         if to == self.client {
-            self.add(at - INSTANT, Phase::Coming, ("tcp-keepalive".to_owned(), false), from, true);
+            let topic = Topic { name: "tcp-keepalive".to_owned(), is_of_store: false };
+            self.add(at - INSTANT, Phase::Coming, topic, from, true);
         }
     }
 
@@ -276,7 +302,7 @@ impl Finder<'_> {
         &mut self,
         at: Duration,
         phase: Phase,
-        (name, is_of_store): (String, bool),
+        Topic { name, is_of_store }: Topic,
         peer: NodeId,
         follows_input: bool,
     ) {

@@ -1,4 +1,10 @@
 //! Turns a row of the table, a size and a moment into the faults of a run.
+//!
+//! For example, `master-dies` at 1 s becomes a power loss of the master at 1 s. If the servers do
+//! not replace it by themselves, an operator's failover follows at 31 s.
+//!
+//! This module runs nothing. So it cannot place a fault at a write whose time an earlier fault
+//! changes. `attempt` does that.
 
 use std::time::Duration;
 
@@ -58,12 +64,14 @@ impl Moment {
             Act::Kill if is_client && is_at_store && kind.phase == Phase::Sent => {
                 !self.is_connect()
             }
-            // A process does nothing between two inputs, so it notices these faults only at its next input.
+            // A process does nothing between two inputs, so it notices these faults only at its
+            // next input.
             Act::Pause | Act::Kill | Act::ClockAhead | Act::ClockBehind if is_client => {
                 !follows_input
             }
             Act::PowerLoss if is_client => !follows_input || is_on_way,
-            // The other faults spare the store. Its requests only mark the beginning and the end of the work.
+            // The other faults spare the store. Its requests only mark the beginning and the end of
+            // the work.
             _ if is_at_store => is_before && !self.is_connect(),
             _ => is_on_way,
         }
@@ -112,7 +120,12 @@ impl Scene<'_> {
         let is_gone = row.target == Target::Master && (is_cut(row.act) || size.is_none());
         if is_gone && !self.facts.has(Need::IndependentServers) {
             self.replace_master(placed, Start::At(at));
-        } else if self.facts.failover_race().zip(size).is_some_and(|it| it.0.contains(&it.1)) {
+        } else if self
+            .facts
+            .failover_race()
+            .zip(size)
+            .is_some_and(|(race, size)| race.contains(&size))
+        {
             placed.over += REPLACED.fixed;
         }
         Some(())
@@ -125,7 +138,9 @@ impl Scene<'_> {
         at: Duration,
         size: Option<Duration>,
     ) -> Option<Vec<Fault>> {
-        let (facts, client, by) = (self.facts, self.client, size.unwrap_or_default());
+        let facts = self.facts;
+        let client = self.client;
+        let by = size.unwrap_or_default();
         let servers = [&facts.servers[..], &facts.watchers].concat();
         let everybody = [&servers[..], self.rivals, std::slice::from_ref(client)].concat();
         let apart = |one: Vec<String>, from: &[String]| {
@@ -166,7 +181,8 @@ impl Scene<'_> {
                 one(at.saturating_sub(2 * INSTANT), Some(4 * INSTANT), Action::Delay { groups, by })
             }
             Act::LateWrite => {
-                let (from, to) = (client.clone(), self.moment.peer.clone());
+                let from = client.clone();
+                let to = self.moment.peer.clone();
                 one(at, size, Action::HoldMessage { from, to, message: None })
             }
             Act::Lag => {
@@ -180,7 +196,8 @@ impl Scene<'_> {
     }
 
     fn add_sequel(&self, placed: &mut Placed, then: Then) -> Option<()> {
-        let (at, faults) = (placed.begins, &mut placed.experiment.faults);
+        let at = placed.begins;
+        let faults = &mut placed.experiment.faults;
         match then {
             Then::ClientKilled => {
                 let node = self.client.clone();
@@ -195,7 +212,8 @@ impl Scene<'_> {
             }
             Then::MasterDiesAtGrant => {
                 let grants = self.grants.iter().filter(|granted| **granted < at).count();
-                let (event, nth) = ("acquired".to_owned(), u32::try_from(grants).ok()? + 1);
+                let event = "acquired".to_owned();
+                let nth = u32::try_from(grants).ok()? + 1;
                 let start = Start::When(Trigger { node: None, event, nth, after: Duration::ZERO });
                 let action = Action::PowerLoss { node: self.master.clone()? };
                 faults.push(Fault { start: start.clone(), length: None, action });
@@ -207,9 +225,11 @@ impl Scene<'_> {
         Some(())
     }
 
-    /// Lets the run go on until the master has a successor, and lets an operator name one if the servers do not.
+    /// Lets the run go on until the master has a successor, and lets an operator name one if the
+    /// servers do not.
     fn replace_master(&self, placed: &mut Placed, gone: Start) {
-        let (facts, after) = (self.facts, self.facts.failover_time());
+        let facts = self.facts;
+        let after = self.facts.failover_time();
         if let Some(node) = facts.failover_target.clone().filter(|_| facts.replaces_after.is_none())
         {
             let start = match gone {
@@ -245,6 +265,11 @@ impl Scene<'_> {
             Target::Quorum | Target::AllServers => facts.servers.clone(),
         })
     }
+}
+
+/// Whether the client is gone after the first fault of a row, so that it writes nothing.
+pub fn ends_client(row: &Row) -> bool {
+    row.target == Target::Client && matches!(row.act, Act::Kill | Act::PowerLoss)
 }
 
 pub const fn is_cut(act: Act) -> bool {

@@ -1,21 +1,31 @@
-//! The whole search for one length of the work: the base runs, each margin, each case, and their sums.
+//! The whole search for one length of the work: the base runs, each margin, each case, and their
+//! sums.
+//!
+//! For example, take `SET NX` with a lease of 30 s and 1 s of work. The search first runs it
+//! without faults. It then finds the smallest pause that lets a rival in, about 29 s, and the worst
+//! result of each case, such as a restart of the server.
+//!
+//! It tries no fault on a lock that loses data without one. A search without a failure is no proof:
+//! it covers only the rows of the table, at the moments of its base runs.
 
+mod all_limits;
 pub mod first_loss;
 
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
-use fencepost_faults::{Action, FaultLimits};
-use fencepost_product::{Act, Need, Row, Target, Then};
+use fencepost_faults::FaultLimits;
+use fencepost_product::{Need, Row, Then};
 use fencepost_world::judge::{Level, ViolationKind};
 use rayon::prelude::*;
 
 use crate::attempt::{Shown, Sum, Tally};
 use crate::base::{Base, Hint, Seen};
 use crate::choice::Conditions;
-use crate::place::{fault, is_of_clock};
+use crate::place::is_of_clock;
 use crate::strategy::case::{self, Worst};
+use crate::strategy::clocks::Noticed;
 use crate::strategy::margin::{self, Goal, Smallest};
 use crate::strategy::{Field, calm, clocks, sums};
 use crate::subject::{Facts, Subject};
@@ -23,8 +33,8 @@ use crate::table::{
     self, ALL_LIMITS, CUT, EVERYDAY, HOLDER_KILLED, LATE_WRITE, NO_FAULT, PAUSE, SERVER_AHEAD,
 };
 
-/// A margin is searched at least up to this size. A holder that renews its lease works for at most this time, or for
-/// three leases.
+/// A margin is searched at least up to this size. A holder that renews its lease works for at most
+/// this time, or for three leases.
 const TEN_MINUTES: Duration = Duration::from_secs(600);
 
 /// The settings of a row have taken effect after this time.
@@ -33,7 +43,8 @@ const SETTLED: Duration = Duration::from_secs(3);
 /// Settings such as a load make a run dear. So the clients work for at most this time under them.
 const LONGEST_WORK_UNDER_SETTINGS: Duration = Duration::from_secs(60);
 
-/// The whole search has up to this many pairs of base runs. It chooses each of the first ones among so many seeds.
+/// The whole search has up to this many pairs of base runs. It chooses each of the first ones among
+/// so many seeds.
 const MOST_PAIRS: u64 = 10;
 const SEEDS_FOR_EACH: u64 = 8;
 
@@ -60,7 +71,7 @@ impl Limits {
     pub fn of(&self, name: &str) -> Option<Duration> {
         let FaultLimits { pause, cut, clock, late_write, .. } = self.sizes;
         let all = [(PAUSE, pause), (CUT, cut), (SERVER_AHEAD, clock), (LATE_WRITE, late_write)];
-        all.into_iter().find(|it| it.0.name == name)?.1
+        all.into_iter().find(|(row, _)| row.name == name).and_then(|(_, limit)| limit)
     }
 
     /// Returns the rows that can happen to a lock, and that the user expects.
@@ -107,26 +118,40 @@ impl Findings {
         let margins = self.margins.iter().flat_map(|(_, it)| {
             [it.least(Goal::TwoHolders), it.least(Goal::LostData), it.worst_within(EVERYDAY)]
         });
-        let runs = margins.chain(self.cases.iter().map(|it| it.1.run.as_ref())).flatten();
+        let runs = margins.chain(self.cases.iter().map(|(_, it)| it.run.as_ref())).flatten();
         let mut hints: Vec<Hint> = runs.filter_map(|it| it.hint.clone()).collect();
         hints.iter_mut().for_each(|it| it.whole_work = whole_work);
         hints.dedup();
         hints
     }
+
+    /// Counts all runs, and the base runs and moments that have met a fault.
+    fn count_effort(&mut self, field: &Field<'_>) {
+        let of_margins = self.margins.iter().map(|(_, margin)| &margin.tally);
+        let tallies = of_margins.chain(self.cases.iter().map(|(_, case)| &case.tally));
+        self.runs = tallies.clone().map(|it| it.runs).sum();
+        let pairs = tallies.map(|it| it.pairs).max().unwrap_or_default();
+        let used = field.pairs[..pairs].iter().flatten().chain(field.extra).chain(field.races);
+        let tried = used.filter(|it| pairs > 0 && !it.moments.is_empty());
+        self.bases = tried.clone().count() as u64;
+        self.moments = tried.map(|base| base.moments.len() as u64).sum();
+    }
 }
 
-/// Is called as soon as a fault within the limits has lost data. It gets that run, unless the fault is a sum: the answer
-/// has only one of those.
+/// Is called as soon as a fault within the limits has lost data. It gets that run, unless the fault
+/// is a sum: the answer has only one of those.
 pub type OnLoss<'l> = &'l (dyn Fn(Option<&Shown>) + Sync);
 
 /// Searches a lock whose clients work for this time.
 ///
-/// With `ends_above`, the caller needs only the first case above that level. The findings then lack the later cases.
+/// With `ends_above`, the caller needs only the first case above that level. The findings then lack
+/// the later cases.
 pub fn search(
     subject: &dyn Subject,
     work: Duration,
     limits: &Limits,
-    (depth, ends_above): (Depth, Option<Level>),
+    depth: Depth,
+    ends_above: Option<Level>,
     hints: &[Hint],
     on_loss: OnLoss<'_>,
 ) -> Findings {
@@ -153,7 +178,8 @@ pub fn search(
         finishes_work: sells && field.bases().any(|base| base.is_alone() && base.seen.write),
         ..Findings::default()
     };
-    // A lock that fails without a fault would fail under every fault, and no fault would be the cause.
+    // A lock that fails without a fault would fail under every fault, and no fault would be the
+    // cause.
     let is_worth = sells && calm.tally.failure.is_none() && calm.level() != Level::LosesData;
     calm.blocked = (Duration::ZERO, false);
     found.cases.push((NO_FAULT, calm));
@@ -161,14 +187,7 @@ pub fn search(
         let field = Field { ends_above, ..field };
         Search { field, usual, limits, depth, on_loss }.add_faults(&mut found);
     }
-    let tallies =
-        found.margins.iter().map(|it| &it.1.tally).chain(found.cases.iter().map(|it| &it.1.tally));
-    found.runs = tallies.clone().map(|it| it.runs).sum();
-    let pairs = tallies.map(|it| it.pairs).max().unwrap_or_default();
-    let used = field.pairs[..pairs].iter().flatten().chain(field.extra).chain(field.races);
-    let tried = || used.clone().filter(|it| pairs > 0 && !it.moments.is_empty());
-    (found.bases, found.moments) =
-        (tried().count() as u64, tried().map(|base| base.moments.len() as u64).sum());
+    found.count_effort(&field);
     found
 }
 
@@ -182,7 +201,7 @@ fn unseen(field: &Field<'_>) -> Option<String> {
         (facts.is_lock && !facts.is_role && lacks(|it| it.release), "no client gave the lock back"),
         (facts.is_lock && lacks(|it| it.wait), "no client had to wait for the lock"),
     ];
-    steps.into_iter().find(|it| it.0).map(|it| it.1.to_owned())
+    steps.into_iter().find(|(is_missing, _)| *is_missing).map(|(_, why)| why.to_owned())
 }
 
 struct Bases {
@@ -244,15 +263,15 @@ impl Search<'_> {
             by_name.partition(|it| table::has_margin(&it[0]));
 
         let mut tally = Tally::default();
-        let clocks = [false, true].map(|of_servers| {
-            clocks::are_noticed(&self.field, of_servers, self.most(SERVER_AHEAD.name), &mut tally)
-        });
-        found.cases[0].1.tally.add(&tally);
+        let clocks = clocks::noticed(&self.field, self.most(SERVER_AHEAD.name), &mut tally);
+        let (_, no_fault) = &mut found.cases[0];
+        no_fault.tally.add(&tally);
         let search = |margins: &[&[Row]]| -> Vec<_> {
             margins.par_iter().map(|rows| (rows[0].name, self.margin(rows, clocks))).collect()
         };
         let all_cases = || self.cases(&cases);
-        // Most locks lose data under a pause and in some case. With these first, even one thread soon knows both groups.
+        // Most locks lose data under a pause and in some case. With these first, even one thread
+        // soon knows both groups.
         let (first, others) = margins.split_at(margins.len().min(1));
         let (first, (worst, others)) =
             rayon::join(|| search(first), || rayon::join(all_cases, || search(others)));
@@ -275,11 +294,9 @@ impl Search<'_> {
         TEN_MINUTES.max(reach).max(self.limits.of(name).unwrap_or_default())
     }
 
-    /// `clocks` says whether clients notice their own clocks, and those of the servers.
-    fn margin(&self, rows: &[Row], clocks: [bool; 2]) -> Smallest {
+    fn margin(&self, rows: &[Row], clocks: Noticed) -> Smallest {
         let name = rows[0].name;
-        let is_of_servers = |row: &Row| matches!(row.target, Target::Master | Target::AllServers);
-        let matters = |row: &&Row| !is_of_clock(row.act) || clocks[usize::from(is_of_servers(row))];
+        let matters = |row: &&Row| !is_of_clock(row.act) || clocks.of(row.target);
         let rows: Vec<Row> = rows.iter().filter(matters).copied().collect();
         let more = Some(&self.usual).filter(|_| self.depth == Depth::Whole);
         let most = self.most(name).min(self.facts().longest_run);
@@ -291,12 +308,14 @@ impl Search<'_> {
         let mut found = margin::smallest(self.field, &rows, most, more, &on_loss);
         found.needed = self.most(name);
         if found.largest.is_none() && found.runs.is_empty() {
-            found.largest = Some(self.field.pairs[0][1].calm.clone());
+            let [_, busy] = &self.field.pairs[0];
+            found.largest = Some(busy.calm.clone());
         }
         found
     }
 
-    /// Other threads may have begun cases after the last one that counts. Their results are dropped.
+    /// Other threads may have begun cases after the last one that counts. Their results are
+    /// dropped.
     fn cases(&self, cases: &[&[Row]]) -> Vec<Worst> {
         let count = AtomicUsize::new(cases.len());
         let case = |(place, rows): (usize, &&[Row])| {
@@ -311,38 +330,14 @@ impl Search<'_> {
     }
 
     fn case(&self, rows: &[Row], slow: Option<Sum>) -> Worst {
-        let mut tally = Tally::default();
         if let Some(Need::Untried(why)) = rows[0].needs.first() {
-            tally.failure = Some((*why).to_owned());
+            let tally = Tally { failure: Some((*why).to_owned()), ..Tally::default() };
             return Worst { tally, ..Worst::default() };
         }
-        let Self { field, usual, .. } = self;
         let worst = match rows[0].settings {
-            [] if self.depth < Depth::Whole => case::worst(field, rows, slow),
-            [] => {
-                let mut worst = case::worst(field, rows, slow);
-                case::race_failover(&mut worst, field, usual, rows, slow);
-                worst.repeat_near_misses(field, usual, slow);
-                match slow {
-                    Some(sum) => sums::add_case(&mut worst, field, usual, rows, sum),
-                    None => {
-                        worst.at_more_grants(field, rows, usual);
-                        worst.in_replication(field, rows, usual);
-                        worst.at_more_reconnects(field, rows, usual);
-                    }
-                }
-                worst
-            }
-            settings => {
-                let work = usual.work.min(LONGEST_WORK_UNDER_SETTINGS);
-                let own = Conditions { settings, opens: usual.opens + SETTLED, work, ..*usual };
-                let bases = Bases::under(&own, self.depth, &mut tally);
-                let field = bases.as_ref().map(|it| it.field(field.subject, self.limits));
-                let mut worst = field.map(|it| case::worst(&it, rows, slow)).unwrap_or_default();
-                tally.failure = tally.failure.or_else(|| unseen(&field?));
-                worst.tally.add(&tally);
-                worst
-            }
+            [] if self.depth < Depth::Whole => case::worst(&self.field, rows, slow),
+            [] => self.case_with_more_seeds(rows, slow),
+            _ => self.case_under_settings(rows, slow),
         };
         if worst.level() == Level::LosesData {
             (self.on_loss)(worst.run.as_ref().filter(|_| slow.is_none()));
@@ -350,102 +345,35 @@ impl Search<'_> {
         worst
     }
 
-    /// Runs the case `all-limits`. `None` if the user has set no limit.
-    fn sum(
-        &self,
-        margins: &[(&str, Smallest)],
-        [own_clocks, servers_clocks]: [bool; 2],
-        cases: Vec<(&[Row], &Worst)>,
-    ) -> Option<Worst> {
-        margins.iter().find(|it| self.limits.of(it.0) > Some(Duration::ZERO))?;
-        if self.limits.never.contains(ALL_LIMITS.name) {
-            return None;
-        }
-        let margin = |row: &Row| margins.iter().find(|it| it.0 == row.name).map(|it| &it.1);
-        // A fault without a limit may have any size. If it breaks the lock alone, its margin says so.
-        let any_size =
-            |row: &Row| margin(row).filter(|it| it.runs.is_empty()).map(|it| it.tried_up_to);
-        let size =
-            |row: &Row| self.limits.of(row.name).or_else(|| any_size(row)).unwrap_or_default();
-        let clock = size(&SERVER_AHEAD);
-        let sum = Sum {
-            cut: size(&CUT),
-            clock: if servers_clocks { clock } else { Duration::ZERO },
-            pause: size(&PAUSE),
-            late: size(&LATE_WRITE),
-        };
-
-        // A fault that loses data alone would do so in every case.
-        let harmless = |row: &Row| {
-            let limit = self.limits.of(row.name)?;
-            margin(row)?
-                .worst_within(limit)
-                .is_none_or(|it| it.level() < Level::GetsStuck)
-                .then_some(limit)
-        };
-        let [pause, late, cut] =
-            [PAUSE, LATE_WRITE, CUT].map(|row| harmless(&row).unwrap_or_default());
-        let slow = Sum { pause, late, cut, ..Sum::default() };
-        let with_slow_write = |(rows, alone): &(&[Row], &Worst)| {
-            let is_open =
-                alone.run.is_some() && alone.level() < Level::LosesData && slow != Sum::default();
-            // A client that is gone writes nothing.
-            let is_gone = rows[0].target == Target::Client
-                && matches!(rows[0].act, Act::Kill | Act::PowerLoss);
-            let mut found = (is_open && !is_gone).then(|| self.case(rows, Some(slow)))?;
-            // The case has its own row for what it does alone.
-            found.run.take_if(|it| it.level() <= alone.level());
-            Some(found)
-        };
-        let (mut worst, slowed): (_, Vec<Worst>) = rayon::join(
-            || self.orders(sum, if own_clocks { clock } else { Duration::ZERO }),
-            || cases.par_iter().filter_map(with_slow_write).collect(),
-        );
-        let sizes = [sum.cut, sum.clock, sum.pause, sum.late, clock];
-        if self.depth == Depth::Whole
-            && worst.level() > Level::Holds
-            && sizes.iter().any(|it| *it > EVERYDAY)
-        {
-            let [cut, clock, pause, late, own] = sizes.map(|it| it.min(EVERYDAY));
-            let small = Sum { cut, clock, pause, late };
-            let small = self.orders(small, if own_clocks { own } else { Duration::ZERO });
-            worst.tally.add(&small.tally);
-            worst.everyday.clone_from(&small.run);
-            small.run.into_iter().for_each(|run| worst.keep(run));
-        }
-        for other in slowed {
-            worst.tally.add(&other.tally);
-            other.run.into_iter().for_each(|run| worst.keep(run));
-        }
-        (worst.blocked, worst.stays_blocked) = ((Duration::ZERO, false), false);
-        Some(worst)
-    }
-
-    /// Runs the sum with right clocks on the clients, and with one clock that is wrong from the start.
-    fn orders(&self, sum: Sum, clock: Duration) -> Worst {
-        let mut worst = Worst::default();
-        sums::add_orders(&mut worst, &self.field, sum);
-        if self.depth == Depth::Whole {
-            sums::add_drawn(&mut worst, &self.field, &self.usual, sum);
-        }
-        let (first, nanos) =
-            (&self.field.pairs[0][0], i64::try_from(clock.as_nanos()).unwrap_or(i64::MAX));
-        let without_step = Sum { clock: Duration::ZERO, ..sum };
-        for by_nanos in [nanos, -nanos].into_iter().filter(|_| nanos != 0) {
-            let step = |node: &String| {
-                fault(Duration::ZERO, None, Action::ClockJump { node: node.clone(), by_nanos })
-            };
-            let faults: Vec<_> = first.rivals.iter().map(step).collect();
-            let wrong = Conditions { faults: &faults, ..self.usual };
-            if let Some(bases) = Bases::under(&wrong, self.depth.min(Depth::Pair), &mut worst.tally)
-            {
-                let field = bases.field(self.field.subject, self.limits);
-                sums::add_orders(&mut worst, &field, without_step);
+    /// Tries a case on the base runs, and then its races and near misses under more seeds.
+    fn case_with_more_seeds(&self, rows: &[Row], slow: Option<Sum>) -> Worst {
+        let Self { field, usual, .. } = self;
+        let mut worst = case::worst(field, rows, slow);
+        case::race_failover(&mut worst, field, usual, rows, slow);
+        worst.repeat_near_misses(field, usual, slow);
+        match slow {
+            Some(sum) => sums::add_case(&mut worst, field, usual, rows, sum),
+            None => {
+                worst.at_more_grants(field, rows, usual);
+                worst.in_replication(field, rows, usual);
+                worst.at_more_reconnects(field, rows, usual);
             }
         }
-        if worst.level() == Level::LosesData {
-            (self.on_loss)(None);
-        }
+        worst
+    }
+
+    /// Settings change a run from its start. So a case with settings has its own base runs.
+    fn case_under_settings(&self, rows: &[Row], slow: Option<Sum>) -> Worst {
+        let Self { field, usual, .. } = self;
+        let settings = rows[0].settings;
+        let mut tally = Tally::default();
+        let work = usual.work.min(LONGEST_WORK_UNDER_SETTINGS);
+        let own = Conditions { settings, opens: usual.opens + SETTLED, work, ..*usual };
+        let bases = Bases::under(&own, self.depth, &mut tally);
+        let field = bases.as_ref().map(|it| it.field(field.subject, self.limits));
+        let mut worst = field.map(|it| case::worst(&it, rows, slow)).unwrap_or_default();
+        tally.failure = tally.failure.or_else(|| unseen(&field?));
+        worst.tally.add(&tally);
         worst
     }
 }

@@ -1,4 +1,9 @@
 //! A moment in a base run, at which an attempt begins its faults.
+//!
+//! For example, a spot is "the answer to `SET NX` is on its way, under seed 3". A cut there begins
+//! just after the server has sent the answer. A pause begins just before the client reads it.
+//!
+//! A spot is valid only for its base run. Under another seed, the same message has another time.
 
 use std::time::Duration;
 
@@ -29,13 +34,15 @@ impl Spot<'_> {
 
     /// Returns the run without faults, in which a rival can come at this moment.
     pub fn calm(&self) -> Placed {
-        let (experiment, at) = (self.base.calm.experiment.clone(), self.moment.at);
+        let experiment = self.base.calm.experiment.clone();
+        let at = self.moment.at;
         let aftermath = self.aftermath();
         Placed { experiment, begins: at, over: at, aftermath, ..Placed::default() }
     }
 
-    /// A fault can stop the renewals of a session, which then ends within one lease. Busy clients that work briefly
-    /// place hundreds of orders in that time. So only some spots wait for it: those of a renewal, and every third one.
+    /// A fault can stop the renewals of a session, which then ends within one lease. Busy clients
+    /// that work briefly place hundreds of orders in that time. So only some spots wait for it:
+    /// those of a renewal, and every third one.
     fn aftermath(&self) -> Duration {
         let facts = self.facts;
         let is_watched =
@@ -50,7 +57,8 @@ impl Spot<'_> {
     pub fn place(&self, row: &Row, size: Option<Duration>) -> Option<Placed> {
         let mut placed = self.calm();
         placed.begins = self.begins(row);
-        // Without a fault, all spots of busy clients would give the same run, and it would end at once.
+        // Without a fault, all spots of busy clients would give the same run, and it would end at
+        // once.
         if row.act == Act::Nothing && !self.base.is_alone() {
             placed.aftermath += CONTENTION;
             placed.experiment.workload.seed += self.number;
@@ -62,7 +70,8 @@ impl Spot<'_> {
     pub fn begins(&self, row: &Row) -> Duration {
         match row.act {
             Act::Pause => self.moment.unread_until,
-            // An answer outlives its server's process. Just before it, the change is in the file and the client never hears of it.
+            // An answer outlives its server's process. Just before it, the change is in the file
+            // and the client never hears of it.
             Act::Kill if self.moment.follows_disk && row.target != Target::Client => {
                 self.moment.at - 2 * INSTANT
             }

@@ -1,4 +1,8 @@
 //! The thing under test, as the search sees it.
+//!
+//! The search hands it an [`Experiment`], such as "two clients, seed 3, and the first one pauses
+//! for 4 s". It gets the history and the violations back. Apart from such runs, the search knows
+//! only the [`Facts`] of the lock.
 
 use std::ops::Range;
 use std::time::Duration;
@@ -21,7 +25,8 @@ const USUAL_LEASE: Duration = Duration::from_secs(60);
 /// An operator replaces a dead master after this time, where no server does. It is Patroni's `ttl`.
 const OPERATOR_ACTS_AFTER: Duration = Duration::from_secs(30);
 
-/// Gets the history and the time of a run. Returns the time of its next call, or `None` to end the run.
+/// Gets the history and the time of a run. Returns the time of its next call, or `None` to end the
+/// run.
 pub type Next<'n> = &'n mut (dyn FnMut(&History, Duration) -> Option<Duration> + Send);
 
 /// Clients that use a lock. The same experiment always gives the same run.
@@ -81,11 +86,17 @@ pub struct Workload {
     pub clients: u16,
     /// The time under the lock.
     pub work: Duration,
-    /// The least and the most time between two orders of a client. With `None`, a client that can wait for the lock
-    /// orders only once.
+    /// The least and the most time between two orders of a client. With `None`, a client that can
+    /// wait for the lock orders only once.
     pub idle: Option<(Duration, Duration)>,
     /// See [`Row::settings`].
     pub settings: &'static [&'static str],
+}
+
+impl Workload {
+    pub(crate) fn longest_idle(&self) -> Duration {
+        self.idle.map_or(Duration::ZERO, |(_, most)| most)
+    }
 }
 
 /// What the search has to know before its first run.
@@ -99,7 +110,8 @@ pub struct Facts {
     pub servers: Vec<String>,
     /// The servers that only watch the others.
     pub watchers: Vec<String>,
-    /// The servers that can become the lock's master. The first one is the master unless they elect one.
+    /// The servers that can become the lock's master. The first one is the master unless they elect
+    /// one.
     pub shard: Vec<String>,
     /// The note that an elected leader writes.
     pub leader_event: Option<&'static str>,
@@ -117,7 +129,8 @@ pub struct Facts {
     pub is_lock: bool,
     /// Whether a client keeps the lock across its orders, as a leader does.
     pub is_role: bool,
-    /// Whether no fault can lose data, since the holders of a semaphore use the store's conditional update.
+    /// Whether no fault can lose data, since the holders of a semaphore use the store's conditional
+    /// update.
     pub only_overlaps: bool,
     /// How long a client waits for an answer of the store.
     pub store_timeout: Duration,
@@ -128,7 +141,8 @@ pub struct Facts {
 
     /// The lease, if a run may last until it ends.
     pub lease: Option<Duration>,
-    /// The longest time for which a silent client may keep the lock. It is zero if no time ends its grant.
+    /// The longest time for which a silent client may keep the lock. It is zero if no time ends its
+    /// grant.
     pub longest_silence: Duration,
     /// A longer run would take more events than the search can give to each of its runs.
     pub longest_run: Duration,
@@ -147,6 +161,11 @@ impl Facts {
         self.has.contains(&need)
     }
 
+    /// Whether the clients take the lock at the ticks of a schedule.
+    pub(crate) const fn is_job(&self) -> bool {
+        !self.every.is_zero()
+    }
+
     pub(crate) fn usual_lease(&self) -> Duration {
         self.lease.unwrap_or(USUAL_LEASE)
     }
@@ -156,7 +175,8 @@ impl Facts {
         self.replaces_after.unwrap_or(OPERATOR_ACTS_AFTER)
     }
 
-    /// Returns the outages that end while the servers begin to replace their master. Without a quorum, both then grant locks.
+    /// Returns the outages that end while the servers begin to replace their master. Without a
+    /// quorum, both then grant locks.
     pub fn failover_race(&self) -> Option<Range<Duration>> {
         let after = self.replaces_after.filter(|_| self.has(Need::Replicas))?;
         Some(after.saturating_sub(ELECTION / 3)..after + ELECTION / 2)

@@ -1,4 +1,8 @@
 //! The faults that the search tries on every lock.
+//!
+//! A row says what happens, to which node, and at which sizes. For example, [`KILLED`] kills the
+//! master for 100 ms and for 5 s. Rows with one name are one margin or case, and have to follow
+//! each other. A lock meets only the rows whose `needs` it has.
 
 use std::time::Duration;
 
@@ -58,7 +62,8 @@ pub const KILLED_LATE_WRITE: Row = Row {
 
 /// A rolling deploy. Only a real program can meet it, and only if the user names it.
 pub const SIGTERM: Row = Row { group: Group::Everyday, ..Row::named("sigterm", "SIGTERM") };
-/// The connection of one call stays open and silent. Only a real program can meet it, and only if the user names it.
+/// The connection of one call stays open and silent. Only a real program can meet it, and only if
+/// the user names it.
 pub const NO_ANSWER: Row =
     Row { group: Group::Everyday, ..Row::named("no-answer", "a call without an answer") };
 pub const ONLY_BY_NAME: [Row; 2] = [SIGTERM, NO_ANSWER];
@@ -87,7 +92,8 @@ const FOLLOWER_CUT_OFF: Row = Row {
     ..Row::named("follower-cut-off", "a follower that is cut off")
 };
 
-/// The client stops with a token that only the old master knows. The new master gives the same token out again.
+/// The client stops with a token that only the old master knows. The new master gives the same
+/// token out again.
 const SAME_TOKEN: Row = Row {
     sizes: Sizes::Each(&[REPLACED]),
     needs: &[Need::Replicas, Need::Fencing],

@@ -29,7 +29,8 @@ pub const fn is_two_holders(kind: Kind) -> bool {
     matches!(kind, Kind::TwoHolders | Kind::TooManyHolders)
 }
 
-/// Returns the kind that a sentence names: the worst one, and two holders before their consequences.
+/// Returns the kind that a sentence names: the worst one, and two holders before their
+/// consequences.
 pub fn worst(kinds: impl IntoIterator<Item = Kind>) -> Option<Kind> {
     kinds.into_iter().max_by_key(|kind| (Level::of([*kind]), is_two_holders(*kind)))
 }
@@ -41,9 +42,9 @@ pub fn result(kinds: &[Kind]) -> &'static str {
 
 /// Joins the faults that have the same result as the first one. `None` if there are none.
 pub fn clause(all: Vec<(String, &'static str)>) -> Option<String> {
-    let result = all.first()?.1;
+    let &(_, result) = all.first()?;
     let mut causes: Vec<String> =
-        all.into_iter().filter(|it| it.1 == result).map(|it| it.0).collect();
+        all.into_iter().filter(|(_, own)| *own == result).map(|(cause, _)| cause).collect();
     if causes.len() > MOST_CAUSES + 1 {
         let more = causes.split_off(MOST_CAUSES).len();
         causes.push(format!("one of {more} other faults"));

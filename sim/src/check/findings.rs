@@ -286,8 +286,10 @@ impl<'s> Search<'s> {
                 early.add(run, self.assumed);
             }
         };
-        let (limits, reach) = (self.assumed.for_search(), (self.depth, self.ends_above));
-        let found = fencepost_search::search(subject, hold, &limits, reach, hints, &on_loss);
+        let limits = self.assumed.for_search();
+        let Self { depth, ends_above, .. } = *self;
+        let found =
+            fencepost_search::search(subject, hold, &limits, depth, ends_above, hints, &on_loss);
         let cases = found
             .cases
             .iter()

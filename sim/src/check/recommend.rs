@@ -181,13 +181,8 @@ impl Check {
             }
             if let Some(place) = failures.iter().position(|name| !best.tried.contains(name)) {
                 let memory = recent.of(&best.question);
-                let (level, found) = self.level_under(
-                    (failures[place], known),
-                    &best.question,
-                    &hints,
-                    memory,
-                    watch,
-                );
+                let (level, found) =
+                    self.level_under(failures[place], known, &best.question, &hints, memory, watch);
                 best.fails_alone = found
                     .cases
                     .iter()
@@ -297,7 +292,8 @@ impl Check {
     /// Makes a short search of one margin or case. A case ends at its first run above the `known` level.
     fn level_under(
         &self,
-        (name, known): (&str, Level),
+        name: &str,
+        known: Level,
         question: &Question,
         hints: &[Vec<Hint>],
         memory: &Memory,

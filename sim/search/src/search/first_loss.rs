@@ -1,25 +1,34 @@
-//! The search of a test. It stays within the limits, seeks no margin, and ends at the first run that loses data.
+//! The search of a test. It stays within the limits, seeks no margin, and ends at the first run
+//! that loses data.
+//!
+//! For example, with pauses of up to 10 s it tries 1 s, 4 s and 10 s at each moment. If 4 s loses
+//! data, it does not find out whether 2 s would.
+//!
+//! It has one pair of base runs, and repeats no near miss. So it can miss a race that `check`
+//! finds.
 
 use std::ops::ControlFlow;
 use std::time::Duration;
 
-use fencepost_product::{Act, Need, Row, Target};
+use fencepost_product::{Need, Row};
 use fencepost_world::judge::Level;
 
 use super::{Bases, Depth, Limits, Search};
 use crate::attempt::{Sum, Tally};
 use crate::choice::Conditions;
+use crate::place::ends_client;
 use crate::strategy::case::Worst;
-use crate::strategy::margin::ladder;
+use crate::strategy::margin::{SIZE_STRIDE, ladder};
 use crate::strategy::{Field, calm};
 use crate::subject::Subject;
 use crate::table::{self, ALL_LIMITS, CUT, LATE_WRITE, NO_FAULT, PAUSE, SERVER_AHEAD};
 
-/// Most locks fail under a fault of up to this many leases. Longer faults cost more, so they come last.
+/// Most locks fail under a fault of up to this many leases. Longer faults cost more, so they come
+/// last.
 const SHORT_LEASES: u32 = 4;
 
-/// Searches a lock whose clients work for this time, until `has_failed`. The subject keeps the run that has failed.
-/// Only a search that `seeks_stuck` waits until the judge can call a lock stuck.
+/// Searches a lock whose clients work for this time, until `has_failed`. The subject keeps the run
+/// that has failed. Only a search that `seeks_stuck` waits until the judge can call a lock stuck.
 ///
 /// # Errors
 ///
@@ -33,7 +42,8 @@ pub fn until_first_loss(
 ) -> Result<(), String> {
     let usual =
         Conditions { subject, work, opens: subject.facts().opens, settings: &[], faults: &[] };
-    let (depth, mut tally) = (Depth::Pair, Tally::default());
+    let depth = Depth::Pair;
+    let mut tally = Tally::default();
     let Some(bases) = Bases::under(&usual, depth, &mut tally) else {
         return Err(tally.failure.unwrap_or_else(|| "no run without faults has ended".to_owned()));
     };
@@ -54,7 +64,8 @@ pub fn until_first_loss(
 }
 
 impl Search<'_> {
-    /// Runs the parts one after the other, so that the first failure does not depend on the threads.
+    /// Runs the parts one after the other, so that the first failure does not depend on the
+    /// threads.
     fn each_part(&self, done: &mut dyn FnMut(&Row, Worst) -> ControlFlow<()>) -> ControlFlow<()> {
         done(&NO_FAULT, calm::worst(&self.field, &self.usual))?;
         let (sized, others): (Vec<Row>, Vec<Row>) =
@@ -63,7 +74,7 @@ impl Search<'_> {
         let sized =
             sized.iter().flat_map(|row| self.sizes(row).into_iter().map(move |size| (row, size)));
         let (short, long): (Vec<_>, Vec<_>) =
-            sized.partition(|it| it.1 <= SHORT_LEASES * self.facts().usual_lease());
+            sized.partition(|(_, size)| *size <= SHORT_LEASES * self.facts().usual_lease());
         short.into_iter().try_for_each(|(row, size)| done(row, self.at_each_moment(row, size)))?;
         cases().try_for_each(|rows| done(&rows[0], self.case(rows, None)))?;
         long.into_iter().try_for_each(|(row, size)| done(row, self.at_each_moment(row, size)))?;
@@ -75,9 +86,6 @@ impl Search<'_> {
             return ControlFlow::Continue(());
         }
         done(&ALL_LIMITS, self.orders(Sum { clock, ..slow }, clock))?;
-        let ends_client = |row: &Row| {
-            row.target == Target::Client && matches!(row.act, Act::Kill | Act::PowerLoss)
-        };
         let mut with_write = cases().filter(|rows| !ends_client(&rows[0]));
         with_write.try_for_each(|rows| done(&rows[0], self.case(rows, Some(slow))))
     }
@@ -88,7 +96,7 @@ impl Search<'_> {
         let most = self.limits.of(row.name).unwrap_or_else(|| self.most(row.name));
         let is_tried = |(place, size): &(usize, Duration)| {
             let is_long = *size > SHORT_LEASES * facts.usual_lease() && *size < most;
-            !(is_long && facts.has(Need::Fencing)) || place % 3 == 0
+            !(is_long && facts.has(Need::Fencing)) || place % SIZE_STRIDE == 0
         };
         // A client may give up in a longer cut, and then survive it.
         let room = facts.lease.and_then(|lease| lease.checked_sub(self.usual.work));
@@ -97,13 +105,14 @@ impl Search<'_> {
             .into_iter()
             .enumerate()
             .filter(is_tried)
-            .map(|it| it.1)
+            .map(|(_, size)| size)
             .chain(room)
             .collect()
     }
 
     fn at_each_moment(&self, row: &Row, size: Duration) -> Worst {
-        let (field, mut worst) = (&self.field, Worst::default());
+        let field = &self.field;
+        let mut worst = Worst::default();
         let spots = field.spots(row, field.bases().chain(field.races));
         worst.sweep(field, &spots, &|it| _ = field.attempt_alone(it, row, size));
         worst

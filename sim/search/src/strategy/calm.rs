@@ -1,4 +1,8 @@
 //! Runs the lock without any fault.
+//!
+//! For example, 40 s of work under a lease of 30 s needs no fault: a rival gets the lock while the
+//! holder still works. The runs have rivals at each moment, clients that all come at once, and
+//! clients that come seldom. They use few seeds, so a rare race can stay hidden.
 
 use std::time::Duration;
 
@@ -13,16 +17,19 @@ use crate::choice::Conditions;
 use crate::spot::Spot;
 use crate::table::NO_FAULT;
 
-/// Clients come seldom under this number of seeds. They stay away for up to this many times the bound of a stuck lock.
+/// Clients come seldom under this number of seeds. They stay away for up to this many times the
+/// bound of a stuck lock.
 const SELDOM: u32 = 8;
 
-/// The judge needs several failed orders before it says that a shop sells nothing.
+/// The judge needs several failed orders before attempt says that a shop sells nothing.
 const TURNS: u32 = 8;
 
-/// Lets a rival come at each moment of the user's whole work, and lets all of the user's clients contend.
+/// Lets a rival come at each moment of the user's whole work, and lets all of the user's clients
+/// contend.
 pub fn worst(field: &Field<'_>, conditions: &Conditions<'_>) -> Worst {
-    let (mut worst, facts) = (Worst::default(), field.subject.facts());
-    let as_it_is = |it: &mut Attempt<'_>| _ = it.with_each_rival(&it.spot.calm());
+    let mut worst = Worst::default();
+    let facts = field.subject.facts();
+    let as_it_is = |attempt: &mut Attempt<'_>| _ = attempt.with_each_rival(&attempt.spot.calm());
     let whole = conditions.watch(conditions.alone(0), 0, &mut worst.tally);
     let mut spots = field.spots(&NO_FAULT, &whole);
     for base in field.bases() {
@@ -32,45 +39,62 @@ pub fn worst(field: &Field<'_>, conditions: &Conditions<'_>) -> Worst {
     worst.sweep(field, &spots, &as_it_is);
 
     spots.retain(|spot| !spot.base.is_alone());
-    let contending = |it: &Attempt<'_>| {
-        let mut placed = it.spot.calm();
+    let contending = |attempt: &Attempt<'_>| {
+        let mut placed = attempt.spot.calm();
         let workload = &mut placed.experiment.workload;
-        (workload.clients, workload.rivals_come, workload.idle) =
-            (facts.clients, workload.opens, Some(AT_ONCE));
+        workload.clients = facts.clients;
+        workload.rivals_come = workload.opens;
+        workload.idle = Some(AT_ONCE);
         placed
     };
-    worst.sweep(field, &spots, &|it| _ = it.with_each_rival(&contending(it)));
+    worst.sweep(field, &spots, &|attempt| _ = attempt.with_each_rival(&contending(attempt)));
 
-    // If holders overlap by themselves, the store may refuse every order. The judge says so only after a long time.
+    // If holders overlap by themselves, the store may refuse every order. The judge says so only
+    // after a long time.
     if worst.level() == Level::Overlaps && facts.has(Need::Fencing) {
         let work = conditions.work;
         let lasts = facts.stuck_after + TURNS * (work + facts.every);
-        worst.sweep(field, &spots[..spots.len().min(1)], &|it| {
-            let mut placed = contending(it);
+        worst.sweep(field, &spots[..spots.len().min(1)], &|attempt| {
+            let mut placed = contending(attempt);
             placed.experiment.workload.work = work;
             placed.over += lasts;
-            it.with_each_rival(&placed);
+            attempt.with_each_rival(&placed);
         });
     }
 
+    add_seldom_clients(&mut worst, field, conditions, &spots);
+    worst
+}
+
+/// Adds runs in which the clients stay away for long between their orders.
+fn add_seldom_clients<'s>(
+    worst: &mut Worst,
+    field: &Field<'s>,
+    conditions: &Conditions<'_>,
+    spots: &[Spot<'s>],
+) {
+    let facts = field.subject.facts();
     let numbered = spots.iter().cycle().zip(0..u64::from(SELDOM));
-    let spots = Vec::from_iter(numbered.map(|(it, number)| Spot { number, ..*it }));
-    let seldom = |it: &mut Attempt<'_>, idle, over| {
-        let mut placed = it.spot.calm();
+    let spots = Vec::from_iter(numbered.map(|(spot, number)| Spot { number, ..*spot }));
+    let seldom = |attempt: &mut Attempt<'_>, idle, over| {
+        let mut placed = attempt.spot.calm();
         let workload = &mut placed.experiment.workload;
-        (workload.seed, workload.idle, placed.over) = (it.spot.number, Some(idle), over);
-        it.with_each_rival(&placed);
+        workload.seed = attempt.spot.number;
+        workload.idle = Some(idle);
+        placed.over = over;
+        attempt.with_each_rival(&placed);
     };
-    // Two holders at once can leave a lock without a lease taken. That shows only if its owner stays away.
-    if worst.level() == Level::Overlaps && facts.lease.is_none() && facts.every.is_zero() {
+    // Two holders at once can leave a lock without a lease taken. That shows only if its owner
+    // stays away.
+    if worst.level() == Level::Overlaps && facts.lease.is_none() && !facts.is_job() {
         let away = SELDOM * facts.stuck_after;
-        worst.sweep(field, &spots, &|it| seldom(it, (Duration::ZERO, away), away));
+        worst.sweep(field, &spots, &|attempt| seldom(attempt, (Duration::ZERO, away), away));
     }
     // A server also ends the idle session of a client that has no lock.
-    let idle = (facts.longest_silence, facts.longest_silence + 2 * conditions.alone(0).work);
-    let ends_idle = facts.has_sessions && !facts.has(Need::Renewal) && !idle.0.is_zero();
-    if ends_idle && facts.every.is_zero() && 4 * idle.1 < facts.longest_run {
-        worst.sweep(field, &spots, &|it| seldom(it, idle, 2 * idle.1));
+    let least = facts.longest_silence;
+    let most = least + 2 * conditions.alone(0).work;
+    let ends_idle = facts.has_sessions && !facts.has(Need::Renewal) && !least.is_zero();
+    if ends_idle && !facts.is_job() && 4 * most < facts.longest_run {
+        worst.sweep(field, &spots, &|attempt| seldom(attempt, (least, most), 2 * most));
     }
-    worst
 }

@@ -1,4 +1,9 @@
 //! Finds the worst result of a fault that has no margin.
+//!
+//! For example, `server-killed` restarts the master at each moment. If one run has two holders and
+//! only the timing saves the data, that moment is a *near miss*. It runs again under more seeds.
+//!
+//! A case ends at its first run that loses data. That can hide a stuck lock at a later moment.
 
 use std::time::Duration;
 
@@ -11,7 +16,7 @@ use crate::base::part;
 use crate::choice::{Conditions, GRANT_SEEDS};
 use crate::clients::State;
 use crate::moments::Kind;
-use crate::place::is_cut;
+use crate::place::{Placed, is_cut};
 use crate::spot::Spot;
 use crate::table::{CUT, PAUSE};
 
@@ -30,8 +35,16 @@ pub struct Worst {
     /// For a sum of long delays that fails, the worst run with everyday sizes.
     pub everyday: Option<Shown>,
     /// Where a run has come near to a worse result.
-    pub(crate) near_misses: Vec<(Row, Duration, Kind)>,
+    pub(crate) near_misses: Vec<NearMiss>,
     pub tally: Tally,
+}
+
+/// A fault, and the kind of moment at which only the timing has saved the data from it.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct NearMiss {
+    row: Row,
+    size: Duration,
+    kind: Kind,
 }
 
 impl Worst {
@@ -40,24 +53,23 @@ impl Worst {
     }
 
     pub(crate) fn keep(&mut self, shown: Shown) {
-        let is_longer = shown.blocked > self.blocked.0;
+        let (longest, _) = self.blocked;
+        let is_longer = shown.blocked > longest;
         self.blocked = self.blocked.max((shown.blocked, shown.stays_blocked));
         self.stays_blocked |= shown.stays_blocked;
-        if self.run.is_none()
-            || shown.level() > self.level()
-            || is_longer && self.level() == Level::Holds
-        {
+        let is_worse = shown.level() > self.level() || is_longer && self.level() == Level::Holds;
+        if self.run.is_none() || is_worse {
             self.run = Some(shown);
         }
     }
 
-    /// Whether no result can be worse, or the runs have taken `enough` events.
-    pub(crate) fn is_done(&self, enough: u64) -> bool {
-        self.tally.events > enough || self.level() == Level::LosesData
+    /// Whether the case has ended, or its runs have taken `enough` events.
+    pub(crate) fn is_done(&self, field: &Field<'_>, enough: u64) -> bool {
+        self.tally.events > enough || self.has_ended(field)
     }
 
     /// Whether no result can be worse, or the caller needs no worse one.
-    pub(crate) fn has_ended(&self, field: &Field<'_>) -> bool {
+    fn has_ended(&self, field: &Field<'_>) -> bool {
         self.level() > field.ends_above.unwrap_or(Level::GetsStuck)
     }
 
@@ -77,7 +89,8 @@ impl Worst {
             let all = field.attempts(batch, wanted, &mut self.tally, make);
             for (spot, runs) in batch.iter().zip(all) {
                 if let Some(near) = runs.iter().find(|it| is_near_miss(spot, it)) {
-                    let near = (near.row, near.size, spot.moment.kind.clone());
+                    let kind = spot.moment.kind.clone();
+                    let near = NearMiss { row: near.row, size: near.size, kind };
                     if !self.near_misses.contains(&near) {
                         self.near_misses.push(near);
                     }
@@ -94,26 +107,27 @@ impl Worst {
         rows: &[Row],
         usual: &Conditions<'_>,
     ) {
-        let (lease, enough) =
-            (field.subject.facts().usual_lease(), self.tally.events + ENOUGH_EVENTS);
+        let lease = field.subject.facts().usual_lease();
+        let enough = self.tally.events + ENOUGH_EVENTS;
         for seed in GRANT_SEEDS {
-            if rows[0].target == Target::Client || self.is_done(enough) {
+            if rows[0].target == Target::Client || self.is_done(field, enough) {
                 return;
             }
             let base = usual.at_grant(seed, &mut self.tally);
             for (row, size) in variants(rows) {
-                self.sweep(field, &field.spots(row, &base), &|it| {
-                    let size = size_at(&it.spot, row, size, 1);
+                self.sweep(field, &field.spots(row, &base), &|attempt| {
+                    let size = size_at(&attempt.spot, row, size, 1);
                     if size.is_none_or(|size| size >= lease / 2) {
-                        attempt_at(it, field, row, size, None);
+                        attempt_at(attempt, field, row, size, None);
                     }
                 });
             }
         }
     }
 
-    /// Tries the longest outage of a case in a hold that outlasts the session, under many seeds. A client that waits for
-    /// random times between its reconnects comes back too late in only a few of a hundred runs.
+    /// Tries the longest outage of a case in a hold that outlasts the session, under many seeds. A
+    /// client that waits for random times between its reconnects comes back too late in only a few
+    /// of a hundred runs.
     pub(crate) fn at_more_reconnects(
         &mut self,
         field: &Field<'_>,
@@ -129,16 +143,17 @@ impl Worst {
         let enough = self.tally.events + 2 * ENOUGH_EVENTS;
         // In these turns, the client is alone.
         for seed in MORE_SEEDS.filter(|it| it.is_multiple_of(3)) {
-            if self.is_done(enough) {
+            if self.is_done(field, enough) {
                 break;
             }
             let base = usual.in_turn(seed, &mut self.tally)?;
             let spots = field.spots(row, [&base]);
             let held = spots.iter().position(|it| it.moment.kind.state == State::Holding)?;
-            // The longest block of so many runs would say more about their number than about the lock.
+            // The longest block of so many runs would say more about their number than about the
+            // lock.
             let mut one = Self::default();
-            one.sweep(field, &spots[held..=held], &|it| {
-                attempt_at(it, field, row, size_at(&it.spot, row, 0, 0), None);
+            one.sweep(field, &spots[held..=held], &|attempt| {
+                attempt_at(attempt, field, row, size_at(&attempt.spot, row, 0, 0), None);
             });
             self.tally.add(&one.tally);
             if let Some(worse) = one.run.filter(|it| it.level() > self.level()) {
@@ -148,8 +163,8 @@ impl Worst {
         Some(())
     }
 
-    /// Cuts the leader off while it replicates a request. The client then tries again on a server that it picks by chance,
-    /// and only a client that reaches both sides can pick the old leader.
+    /// Cuts the leader off while it replicates a request. The client then tries again on a server
+    /// that it picks by chance, and only a client that reaches both sides can pick the old leader.
     pub(crate) fn in_replication(
         &mut self,
         field: &Field<'_>,
@@ -160,18 +175,19 @@ impl Worst {
             rows.iter().find(|it| it.target == Target::Master && it.act == Act::CutFromServers)?;
         let enough = self.tally.events + 2 * ENOUGH_EVENTS;
         for seed in MORE_SEEDS {
-            if self.is_done(enough) {
+            if self.is_done(field, enough) {
                 break;
             }
             let base = usual.in_replication(seed, &mut self.tally)?;
-            self.sweep(field, &field.spots(row, [&base]), &|it| {
-                attempt_at(it, field, row, size_at(&it.spot, row, 0, 1), None);
+            self.sweep(field, &field.spots(row, [&base]), &|attempt| {
+                attempt_at(attempt, field, row, size_at(&attempt.spot, row, 0, 1), None);
             });
         }
         Some(())
     }
 
-    /// Repeats the near misses in turn, with other work and other seeds. A case that would hold gets more of them.
+    /// Repeats the near misses in turn, with other work and other seeds. A case that would hold
+    /// gets more of them.
     pub(crate) fn repeat_near_misses(
         &mut self,
         field: &Field<'_>,
@@ -181,11 +197,11 @@ impl Worst {
         let effort = if self.level() == Level::Holds { 15 } else { 3 };
         let enough = self.tally.events + effort * ENOUGH_EVENTS;
         for seed in MORE_SEEDS.start..MORE_SEEDS.end * effort / 3 {
-            if self.near_misses.is_empty() || self.is_done(enough) {
+            if self.near_misses.is_empty() || self.is_done(field, enough) {
                 return;
             }
             // Each near miss meets a client that is alone, and both kinds of busy clients.
-            let (row, size, kind) =
+            let NearMiss { row, size, kind } =
                 self.near_misses[seed as usize / 3 % self.near_misses.len()].clone();
             let base = usual.in_turn(seed, &mut self.tally);
             let mut spots = field.spots(&row, &base);
@@ -196,7 +212,8 @@ impl Worst {
     }
 }
 
-/// Ends the outages and cuts of a case while a failover begins. Few of their sizes do so by chance, and few seeds win that race.
+/// Ends the outages and cuts of a case while a failover begins. Few of their sizes do so by chance,
+/// and few seeds win that race.
 pub fn race_failover(
     worst: &mut Worst,
     field: &Field<'_>,
@@ -204,16 +221,18 @@ pub fn race_failover(
     rows: &[Row],
     slow: Option<Sum>,
 ) -> Option<()> {
-    let (facts, enough) = (field.subject.facts(), worst.tally.events + 6 * ENOUGH_EVENTS);
-    let (race, length) = (facts.failover_race()?, |it| facts.length(it, usual.work));
+    let facts = field.subject.facts();
+    let enough = worst.tally.events + 6 * ENOUGH_EVENTS;
+    let race = facts.failover_race()?;
+    let length = |it| facts.length(it, usual.work);
     for seed in MORE_SEEDS {
         let size = race.start + part(race.end - race.start, seed);
-        let may_last = |it: &&Row| match it.sizes {
+        let may_last = |row: &&Row| match row.sizes {
             Sizes::Between(least, most) => (length(least)..length(most)).contains(&size),
-            _ => it.target == Target::Master && is_cut(it.act),
+            _ => row.target == Target::Master && is_cut(row.act),
         };
         let row = rows.iter().filter(may_last).cycle().nth(seed as usize / 3);
-        let Some(row) = row.filter(|_| !worst.is_done(enough)) else { continue };
+        let Some(row) = row.filter(|_| !worst.is_done(field, enough)) else { continue };
         let base = usual.in_turn(seed, &mut worst.tally)?;
         let spots = field.spots(row, [&base]);
         let one = &spots[(seed as usize / 3).checked_rem(spots.len())?..][..1];
@@ -222,7 +241,8 @@ pub fn race_failover(
     Some(())
 }
 
-/// Whether only the timing has saved the data. A token saves it by design, unless a grant has an older one.
+/// Whether only the timing has saved the data. A token saves it by design, unless a grant has an
+/// older one.
 fn is_near_miss(spot: &Spot<'_>, shown: &Shown) -> bool {
     let is_fenced =
         spot.facts.has(Need::Fencing) && !shown.kinds.contains(&ViolationKind::TokenRegression);
@@ -237,7 +257,8 @@ pub fn worst(field: &Field<'_>, rows: &[Row], slow: Option<Sum>) -> Worst {
     let variants = variants(rows);
     for round in 0..field.pairs.len() {
         for (place, (row, size)) in variants.iter().enumerate() {
-            // A client of an ensemble gets its server by chance. A fault with one size would meet only one choice.
+            // A client of an ensemble gets its server by chance. A fault with one size would meet
+            // only one choice.
             let is_by_chance = variants.len() == 1 && facts.leader_event.is_some();
             let is_needed = round == 0 || round == 1 && is_by_chance && slow.is_none();
             let is_near = worst.level() == Level::Overlaps && !worst.near_misses.is_empty();
@@ -247,8 +268,8 @@ pub fn worst(field: &Field<'_>, rows: &[Row], slow: Option<Sum>) -> Worst {
             }
             worst.tally.pairs = round + 1;
             let spots = field.spots(row, field.hinted(row).chain(field.pair(place, round)));
-            worst.sweep(field, &spots, &|it| {
-                attempt_at(it, field, row, size_at(&it.spot, row, *size, round), slow);
+            worst.sweep(field, &spots, &|attempt| {
+                attempt_at(attempt, field, row, size_at(&attempt.spot, row, *size, round), slow);
             });
         }
     }
@@ -261,6 +282,8 @@ pub fn variants(rows: &[Row]) -> Vec<(&Row, usize)> {
     rows.iter().flat_map(|row| (0..count(row)).map(move |size| (row, size))).collect()
 }
 
+/// Returns the length of a fault at a spot. `size` is a place from [`variants`]. In round 0, a
+/// client that is alone meets the upper end of a range.
 pub fn size_at(spot: &Spot<'_>, row: &Row, size: usize, round: usize) -> Option<Duration> {
     let length = |it| spot.facts.length(it, spot.base.workload().work);
     match row.sizes {
@@ -280,12 +303,15 @@ fn attempt_at(
     size: Option<Duration>,
     mut slow: Option<Sum>,
 ) -> Option<()> {
-    let (mut row, mut size, limits) = (*row, size.map(whole_millis), field.limits.sizes);
+    let mut row = *row;
+    let mut size = size.map(whole_millis);
+    let limits = field.limits.sizes;
     let allows = |limit: Option<Duration>| limit.is_none_or(|limit| size <= Some(limit));
     match row.act {
         // A client that may not pause for so long may be cut off.
         Act::Pause if !allows(limits.pause) && allows(limits.cut) => {
-            (row.act, row.detail) = (Act::Cut, "cut off for {size}");
+            row.act = Act::Cut;
+            row.detail = "cut off for {size}";
         }
         Act::Pause if !allows(limits.pause) => return None,
         Act::LateWrite => {
@@ -298,18 +324,8 @@ fn attempt_at(
         .spot
         .place(&row, size)
         .filter(|_| field.allows(&attempt.spot, length) && size != Some(Duration::ZERO))?;
-    // A client that stops when the fault begins goes on with what it knew before.
-    for (stop, size) in slow.iter().flat_map(|it| [(&PAUSE, it.pause), (&CUT, it.cut)]) {
-        let (spot, mut both) = (attempt.spot, placed.clone());
-        if !size.is_zero()
-            && row.target != Target::Client
-            && field.allows(&spot, size)
-            && spot.moment.matters_to(stop, spot.facts)
-        {
-            spot.scene().add(&mut both, stop, spot.begins(stop), Some(size));
-            both.back = None;
-            attempt.with_each_rival(&both);
-        }
+    if let Some(slow) = slow.filter(|_| row.target != Target::Client) {
+        with_stopped_client(attempt, field, &placed, slow);
     }
     if row.then.contains(&Then::ClientPauses) {
         slow.get_or_insert_default().pause = limits.pause.map_or(length, |limit| limit.min(length));
@@ -320,4 +336,19 @@ fn attempt_at(
     };
     label(attempt, &row, length);
     Some(())
+}
+
+/// Adds a pause of the client to the faults, and in other runs a cut. A client that stops when the
+/// fault begins goes on with what it knew before.
+fn with_stopped_client(attempt: &mut Attempt<'_>, field: &Field<'_>, placed: &Placed, slow: Sum) {
+    let spot = attempt.spot;
+    for (stop, size) in [(&PAUSE, slow.pause), (&CUT, slow.cut)] {
+        let is_allowed = !size.is_zero() && field.allows(&spot, size);
+        if is_allowed && spot.moment.matters_to(stop, spot.facts) {
+            let mut both = placed.clone();
+            spot.scene().add(&mut both, stop, spot.begins(stop), Some(size));
+            both.back = None;
+            attempt.with_each_rival(&both);
+        }
+    }
 }

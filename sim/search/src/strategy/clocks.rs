@@ -1,9 +1,17 @@
-//! Finds out whether any client notices a wrong clock. Most locks never look at one, and need no search for it.
+//! Finds out whether any client notices a wrong clock. Most locks never look at one, and need no
+//! search for it.
+//!
+//! For example, a step of Redis's clock lets a key expire, so a rival notes its grant earlier. A
+//! step of a client's clock changes no note under a plain `SET NX`.
+//!
+//! It compares only the kinds and times of the notes, in runs without other faults. It misses a
+//! clock that a client reads only after such a fault.
 
 use std::time::Duration;
 
 use fencepost_core::machine::NodeId;
 use fencepost_faults::{Action, Fault};
+use fencepost_product::Target;
 use fencepost_world::{Role, SimTime};
 
 use super::Field;
@@ -16,8 +24,32 @@ use crate::subject::Experiment;
 /// A step of whole periods would leave the ticks of a job where they are.
 const ODD: Duration = Duration::from_millis(777);
 
-/// Whether the clients do anything else if the clocks of these nodes step at every moment of a base run.
-pub fn are_noticed(field: &Field<'_>, of_servers: bool, size: Duration, tally: &mut Tally) -> bool {
+/// The clocks whose steps change what the clients do.
+#[derive(Clone, Copy)]
+pub struct Noticed {
+    pub of_clients: bool,
+    pub of_servers: bool,
+}
+
+impl Noticed {
+    pub const fn of(self, target: Target) -> bool {
+        match target {
+            Target::Master | Target::AllServers => self.of_servers,
+            _ => self.of_clients,
+        }
+    }
+}
+
+pub fn noticed(field: &Field<'_>, size: Duration, tally: &mut Tally) -> Noticed {
+    Noticed {
+        of_clients: are_noticed(field, false, size, tally),
+        of_servers: are_noticed(field, true, size, tally),
+    }
+}
+
+/// Whether the clients do anything else if the clocks of these nodes step at every moment of a base
+/// run.
+fn are_noticed(field: &Field<'_>, of_servers: bool, size: Duration, tally: &mut Tally) -> bool {
     let step = i64::try_from((size + ODD).as_nanos()).unwrap_or(i64::MAX);
     let is_noticed = |base: &Base, tally: &mut Tally| {
         let mut calm = base.calm.experiment.clone();
@@ -64,10 +96,10 @@ impl Kept for Notes {
 
 fn conduct(field: &Field<'_>, experiment: &Experiment, tally: &mut Tally) -> Option<Notes> {
     let subject = field.subject;
-    subject.memory().notes.recall(subject, (experiment, ()), tally, || {
+    subject.memory().notes.recall(subject, experiment, (), tally, || {
         let ran = subject.replay(experiment)?;
-        let of_clients =
-            ran.history.notes().filter(|it| ran.history.role(it.1.node) == Some(Role::Client));
+        let is_client = |node| ran.history.role(node) == Some(Role::Client);
+        let of_clients = ran.history.notes().filter(|(_, record, _)| is_client(record.node));
         let notes =
             of_clients.map(|(_, record, note)| (record.at, record.node, note.kind())).collect();
         Ok((notes, ran))

@@ -1,30 +1,44 @@
 //! Finds the smallest size of a fault that breaks a lock.
 //!
-//! A longer fault can be harmless where a shorter one is not, since a client gives up after a time-out. So the search
-//! goes up through the sizes, and tries each at all moments. It bisects only below a size that has broken the lock.
+//! A longer fault can be harmless where a shorter one is not, since a client gives up after a
+//! time-out. So the search goes up through the sizes, and tries each at all moments. It bisects
+//! only below a size that has broken the lock.
+//!
+//! For example, a lease of 30 s survives pauses of 1 s, 4 s and 16 s, and breaks at 64 s. The
+//! search bisects at that moment, and then tries a size just below the result at the other moments.
+//!
+//! It can miss a failure that only a narrow range between two harmless sizes has.
+
+mod more_seeds;
 
 use std::time::Duration;
 
-use fencepost_product::{Act, Need, Row, Sizes};
+use fencepost_product::{Need, Row, Sizes};
 use fencepost_world::judge::{Level, ViolationKind};
 
 use super::{BATCH, ENOUGH_EVENTS, Field, label, whole_millis};
 use crate::attempt::{Attempt, Shown, Tally, Wanted};
-use crate::base::{Base, part};
-use crate::choice::{Conditions, DRAWN_SEEDS, GRANT_SEEDS};
+use crate::base::Base;
+use crate::choice::Conditions;
 use crate::moments::Kind;
 use crate::place::is_of_clock;
 use crate::spot::Spot;
 use crate::table::{CUT, EVERYDAY};
 
-/// The worst kind of moment is tried under at most this many more seeds. Each meets the servers' ticks at another phase.
+/// The worst kind of moment is tried under at most this many more seeds. Each meets the servers'
+/// ticks at another phase.
 const MORE_SEEDS: std::ops::Range<u64> = 100..140;
 
-/// The seeds of busy clients that meet cuts below the margins. Each has the kinds of moments that have failed, and every fifth other one.
+/// The seeds of busy clients that meet cuts below the margins. Each has the kinds of moments that
+/// have failed, and every fifth other one.
 const BUSY_SEEDS: std::ops::Range<u64> = 200..500;
 
 /// So many kinds of moments get these seeds because they gave an overlap and lost no data.
 const MOST_NEAR_MISSES: usize = 4;
+
+/// A short search tries only every third size. So does the whole one where the store is known to
+/// save the data.
+pub const SIZE_STRIDE: usize = 3;
 
 /// The two results that have a margin.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -91,7 +105,8 @@ impl Smallest {
     }
 
     fn keep(&mut self, mut shown: Shown) {
-        // Every long fault makes clients wait and miss jobs. Only a lock that stays blocked afterwards is stuck.
+        // Every long fault makes clients wait and miss jobs. Only a lock that stays blocked
+        // afterwards is stuck.
         if !shown.stays_blocked {
             shown.kinds.retain(|kind| Level::of([*kind]) != Level::GetsStuck);
         }
@@ -108,7 +123,8 @@ struct Search<'s> {
     found: Smallest,
     /// See [`Attempt::is_rough`]. It is set while the search goes up.
     is_rough: bool,
-    /// Where the smallest fault for each goal has begun. Then the faults that gave an overlap and lost no data.
+    /// Where the smallest fault for each goal has begun. Then the faults that gave an overlap and
+    /// lost no data.
     leads: Vec<Lead>,
     on_loss: &'s dyn Fn(&Shown),
 }
@@ -124,8 +140,17 @@ struct Lead {
     has_shown_goal: bool,
 }
 
-/// Searches the rows of one margin up to a size. `conditions` give further base runs, if the search is to be thorough.
-/// `on_loss` gets each run that has lost data with a smaller fault than all before it.
+/// What one size has shown at one spot.
+struct Outcome {
+    /// The goals that no fault of up to this size had shown.
+    goals: Vec<Goal>,
+    /// Whether it has come near to lost data.
+    is_near: bool,
+}
+
+/// Searches the rows of one margin up to a size. `conditions` give further base runs, if the search
+/// is to be thorough. `on_loss` gets each run that has lost data with a smaller fault than all
+/// before it.
 pub fn smallest(
     field: Field<'_>,
     rows: &[Row],
@@ -140,8 +165,9 @@ pub fn smallest(
         Search { field, found: Smallest::default(), is_rough: false, leads: Vec::new(), on_loss };
     for (place, size) in ladder.iter().enumerate() {
         search.climb(rows, *size, &hinted);
-        // A short search tries every third size. So does the whole one where the store is known to save the data.
-        if !field.is_short && !search.is_fenced() || place % 3 == 0 || place + 1 == ladder.len() {
+        let tries_each_size = !field.is_short && !search.is_fenced();
+        let is_last = place + 1 == ladder.len();
+        if tries_each_size || place % SIZE_STRIDE == 0 || is_last {
             search.climb(rows, *size, field.pair(place, 0));
             search.climb(rows, *size, field.extra);
         }
@@ -150,9 +176,9 @@ pub fn smallest(
         }
         search.found.tried_up_to = *size;
     }
-    // A client may give up in a longer cut, and then survive it. So this is the longest one that its lease allows.
-    let room =
-        field.subject.facts().lease.zip(conditions).and_then(|it| it.0.checked_sub(it.1.work));
+    // A client may give up in a longer cut, and then survive it. So this is the longest one that
+    // its lease allows.
+    let room = conditions.and_then(|it| field.subject.facts().lease?.checked_sub(it.work));
     if let Some(room) = room.filter(|it| rows == [CUT] && (EVERYDAY..most).contains(it)) {
         search.climb(rows, room, field.pair(0, 0));
     }
@@ -162,25 +188,9 @@ pub fn smallest(
     search.just_below(rows, most, &hinted, 0);
     search.just_below(rows, most, field.extra, 0);
     search.just_below(rows, most, field.races, 0);
-    for round in 1..field.pairs.len() {
-        if round >= field.chosen().len() && search.found.tally.events < ENOUGH_EVENTS {
-            search.just_below(rows, most, &field.pairs[round], round);
-        }
-        for (place, size) in ladder.iter().enumerate() {
-            if search.found.tally.events < ENOUGH_EVENTS {
-                search.climb(rows, *size, field.pair(place, round));
-            }
-        }
-    }
+    search.on_other_pairs(rows, most, &ladder);
     if let Some(conditions) = conditions {
-        search.among_other_clients(rows, conditions);
-        // Pings between servers use up that budget within a few seeds. Short holds give more grants for it.
-        if field.subject.facts().failover_race().is_some() && conditions.work > 2 * EVERYDAY {
-            search.among_other_clients(rows, &Conditions { work: 2 * EVERYDAY, ..*conditions });
-        }
-        search.under_more_seeds(conditions);
-        search.with_drawn_times(rows, conditions);
-        search.at_more_grants(rows, conditions);
+        search.on_new_base_runs(rows, conditions);
     }
     if search.found.tally.failure.is_some() {
         search.found.tried_up_to = Duration::ZERO;
@@ -200,14 +210,16 @@ impl<'s> Search<'s> {
         if self.field.subject.facts().only_overlaps { &[Goal::TwoHolders] } else { &Goal::ALL }
     }
 
-    /// Whether the search has seen two holders, and their tokens or the lock's own server have saved the data.
+    /// Whether the search has seen two holders, and their tokens or the lock's own server have
+    /// saved the data.
     fn is_fenced(&self) -> bool {
-        let is_saved = |it: &Shown| {
-            !it.shows(Goal::LostData) && !it.kinds.contains(&ViolationKind::TokenRegression)
+        let is_saved = |run: &Shown| {
+            !run.shows(Goal::LostData) && !run.kinds.contains(&ViolationKind::TokenRegression)
         };
-        [Need::Fencing, Need::Stock].into_iter().any(|it| self.field.subject.facts().has(it))
-            && self.found.least(Goal::TwoHolders).is_some()
-            && self.found.runs.iter().all(is_saved)
+        let facts = self.field.subject.facts();
+        let can_refuse_writes = facts.has(Need::Fencing) || facts.has(Need::Stock);
+        let has_two_holders = self.found.least(Goal::TwoHolders).is_some();
+        can_refuse_writes && has_two_holders && self.found.runs.iter().all(is_saved)
     }
 
     /// Tries a size, unless both margins are smaller.
@@ -217,7 +229,8 @@ impl<'s> Search<'s> {
             let is_open = |found: &Smallest| goals.iter().any(|goal| size <= found.below(*goal));
             for batch in self.field.spots(row, bases).chunks(BATCH) {
                 if is_open(&self.found) {
-                    // A client that sleeps until the lease ends does not notice that a clock has ended it earlier.
+                    // A client that sleeps until the lease ends does not notice that a clock has
+                    // ended it earlier.
                     self.is_rough = !is_of_clock(row.act);
                     self.try_size(row, batch, size);
                 }
@@ -246,97 +259,17 @@ impl<'s> Search<'s> {
         }
     }
 
-    /// Tries sizes below the margins on busy clients with other work and other seeds. A message that comes late does harm
-    /// only if a certain client has the lock by then. Each smaller margin renews the budget. Without a margin, the sizes
-    /// lie above that of a near miss.
-    fn among_other_clients(&mut self, rows: &[Row], conditions: &Conditions<'_>) {
-        let Some(row) = rows.first().filter(|it| it.act == Act::Cut) else { return };
-        let mut since = (self.found.runs.len(), self.found.tally.events);
-        for seed in BUSY_SEEDS {
-            if self.found.runs.len() > since.0 {
-                since = (self.found.runs.len(), self.found.tally.events);
+    /// Tries each size on the pairs that it has not met, while the budget lasts.
+    fn on_other_pairs(&mut self, rows: &[Row], most: Duration, ladder: &[Duration]) {
+        let field = self.field;
+        for round in 1..field.pairs.len() {
+            if round >= field.chosen().len() && self.found.tally.events < ENOUGH_EVENTS {
+                self.just_below(rows, most, &field.pairs[round], round);
             }
-            let margin =
-                self.goals().iter().filter_map(|it| Some(self.found.least(*it)?.size)).max();
-            let further = |it| if seed % 3 == 2 { part(it / 3, seed) } else { Duration::ZERO };
-            let near = self.leads.first().map(|it| it.size + part(2 * it.size, seed));
-            let Some(size) = margin.map(|it| it * 9 / 10 - further(it)).or(near) else { return };
-            if self.found.tally.events > since.1 + 3 * ENOUGH_EVENTS {
-                return;
-            }
-            let base = conditions.watch(conditions.busy(seed, seed), 0, &mut self.found.tally);
-            let Some(base) = base else { return };
-            let mut spots = self.field.spots(row, [&base]);
-            let has_failed = |kind: &Kind| self.leads.iter().any(|lead| lead.kind == *kind);
-            spots
-                .retain(|it| it.number % 5 == 0 && margin.is_some() || has_failed(&it.moment.kind));
-            self.try_size(row, &spots, size.min(self.found.tried_up_to));
-        }
-    }
-
-    /// Renewals and sessions have timers, and margins depend on their phases. Each smaller margin renews the budget.
-    fn with_drawn_times(&mut self, rows: &[Row], conditions: &Conditions<'_>) {
-        let facts = self.field.subject.facts();
-        let has_timers = facts.has(Need::Renewal) || facts.has_sessions;
-        let delay = rows.first().copied().filter(|it| matches!(it.act, Act::Pause | Act::Cut));
-        let step = self.leads.first().map(|it| it.row).filter(|it| is_of_clock(it.act));
-        let Some(row) = &delay.or(step).filter(|_| has_timers) else { return };
-        let mut since = (None, self.found.tally.events);
-        for seed in DRAWN_SEEDS {
-            let margins = self.goals().iter().filter_map(|goal| self.found.least(*goal));
-            let margin = margins.map(|it| it.size).max();
-            if margin != since.0 {
-                since = (margin, self.found.tally.events);
-            }
-            let enough = ENOUGH_EVENTS * if row.act == Act::Cut { 2 } else { 1 };
-            if self.found.tally.events > since.1 + enough {
-                return;
-            }
-            let Some(base) = conditions.drawn(seed, &mut self.found.tally) else { return };
-            let size = match margin {
-                Some(margin) => margin * 9 / 10 - part(margin / 2, seed % 2 * seed),
-                None => (EVERYDAY + part(EVERYDAY, seed)) * (1 << (seed % 3)),
-            };
-            self.try_size(row, &self.field.spots(row, [&base]), size);
-        }
-    }
-
-    /// Tries cuts of about one session at the grant, under more seeds.
-    fn at_more_grants(&mut self, rows: &[Row], conditions: &Conditions<'_>) {
-        let Some(row) = rows.first().filter(|it| it.act == Act::Cut) else { return };
-        let (lease, enough) =
-            (self.field.subject.facts().usual_lease(), self.found.tally.events + ENOUGH_EVENTS);
-        for seed in GRANT_SEEDS {
-            let open =
-                self.goals().iter().map(|goal| self.found.below(*goal)).max().unwrap_or_default();
-            let size = (lease * 3 / 4 + part(lease, seed)).min(open).min(self.found.tried_up_to);
-            if size < lease / 2 || self.found.tally.events > enough {
-                return;
-            }
-            let base = conditions.at_grant(seed, &mut self.found.tally);
-            self.try_size(row, &self.field.spots(row, &base), size);
-        }
-    }
-
-    fn under_more_seeds(&mut self, conditions: &Conditions<'_>) {
-        let enough = self.found.tally.events + ENOUGH_EVENTS;
-        for seed in MORE_SEEDS {
-            for Lead { row, base, kind, goal, size, has_shown_goal } in self.leads.clone() {
-                let below = self.found.below(goal);
-                if self.found.tally.events > enough || !has_shown_goal && size > below {
-                    continue;
+            for (place, size) in ladder.iter().enumerate() {
+                if self.found.tally.events < ENOUGH_EVENTS {
+                    self.climb(rows, *size, field.pair(place, round));
                 }
-                let Some(base) = conditions.again(&base, seed, &mut self.found.tally) else {
-                    continue;
-                };
-                let mut spots = self.field.spots(&row, [&base]);
-                spots.retain(|spot| {
-                    spot.moment.kind == kind || has_shown_goal && spot.moment.is_renewal()
-                });
-                // A moment that breaks the lock by chance can do so at a far smaller size too.
-                let halves =
-                    if has_shown_goal && row.sizes == Sizes::Margin(2) { seed % 3 } else { 0 };
-                self.try_size(&row, &spots, size.min(below) / (1 << halves));
             }
         }
     }
@@ -346,7 +279,7 @@ impl<'s> Search<'s> {
     where
         's: 'b,
     {
-        for (spot, (goals, is_near)) in spots.iter().zip(self.shown(row, spots, size)) {
+        for (spot, Outcome { goals, is_near }) in spots.iter().zip(self.shown(row, spots, size)) {
             let lead = |goal, has_shown_goal| Lead {
                 row: *row,
                 base: spot.base.clone(),
@@ -355,25 +288,16 @@ impl<'s> Search<'s> {
                 size,
                 has_shown_goal,
             };
-            let near = self.leads.iter().filter(|it| !it.has_shown_goal);
-            let is_new = |it: &Lead| {
-                it.kind != spot.moment.kind || it.base.is_alone() != spot.base.is_alone()
-            };
-            if is_near
-                && self.goals().contains(&Goal::LostData)
-                && near.clone().count() < MOST_NEAR_MISSES
-                && { near }.all(is_new)
-            {
+            if is_near && self.wants_near_miss(spot) {
                 self.leads.push(lead(Goal::LostData, false));
             }
             for goal in goals {
                 // An earlier spot of the batch may have given a smaller margin.
-                let from = size.min(
-                    self.found.below(goal)
-                        + if self.is_least(goal, size) { size } else { Duration::ZERO },
-                );
-                let mut shows =
-                    |size| self.shown(row, &[*spot], size).iter().any(|it| it.0.contains(&goal));
+                let from =
+                    if self.is_least(goal, size) { size } else { size.min(self.found.below(goal)) };
+                let mut shows = |size| {
+                    self.shown(row, &[*spot], size).iter().any(|it| it.goals.contains(&goal))
+                };
                 if from == size || shows(from) {
                     bisect(None, from, |size| tolerance(size) / 5, shows);
                     self.leads.retain(|it| !it.has_shown_goal || it.goal != goal);
@@ -383,18 +307,29 @@ impl<'s> Search<'s> {
         }
     }
 
+    /// Whether the leads have room for a near miss at this spot, and have none like it.
+    fn wants_near_miss(&self, spot: &Spot<'_>) -> bool {
+        let near_misses = || self.leads.iter().filter(|lead| !lead.has_shown_goal);
+        let is_alike = |lead: &Lead| {
+            lead.kind == spot.moment.kind && lead.base.is_alone() == spot.base.is_alone()
+        };
+        let has_room = near_misses().count() < MOST_NEAR_MISSES;
+        self.goals().contains(&Goal::LostData) && has_room && !near_misses().any(is_alike)
+    }
+
     fn is_least(&self, goal: Goal, size: Duration) -> bool {
         self.found.least(goal).is_some_and(|it| it.size == whole_millis(size))
     }
 
-    /// Makes the attempts of one size. Returns for each spot the open goals that it has shown, and whether it
-    /// has come near to lost data.
-    fn shown<'b>(&mut self, row: &Row, spots: &[Spot<'b>], size: Duration) -> Vec<(Vec<Goal>, bool)>
+    /// Makes the attempts of one size. Returns an outcome for each spot.
+    fn shown<'b>(&mut self, row: &Row, spots: &[Spot<'b>], size: Duration) -> Vec<Outcome>
     where
         's: 'b,
     {
-        let (field, size) = (self.field, whole_millis(size));
-        let (wanted, is_rough) = (self.found.wanted(size), std::mem::take(&mut self.is_rough));
+        let field = self.field;
+        let size = whole_millis(size);
+        let wanted = self.found.wanted(size);
+        let is_rough = std::mem::take(&mut self.is_rough);
         let make = |attempt: &mut Attempt<'_>| {
             attempt.is_rough = is_rough;
             field.attempt_alone(attempt, row, size);
@@ -402,21 +337,21 @@ impl<'s> Search<'s> {
         };
         let all = field.attempts(spots, wanted, &mut self.found.tally, &make);
         let open = [wanted.two_holders, wanted.lost_data];
-        let goals = |runs: &Vec<Shown>| {
+        let outcome = |runs: &Vec<Shown>| {
             let shown = Goal::ALL
                 .into_iter()
                 .filter(|goal| open[*goal as usize] && runs.iter().any(|it| it.shows(*goal)));
             let is_near = runs.iter().map(Shown::level).max() == Some(Level::Overlaps);
-            (shown.collect(), wanted.lost_data && is_near)
+            Outcome { goals: shown.collect(), is_near: wanted.lost_data && is_near }
         };
-        let goals = all.iter().map(goals).collect();
+        let outcomes = all.iter().map(outcome).collect();
         let known = self.found.runs.len();
         all.into_iter().flatten().for_each(|shown| self.found.keep(shown));
         self.found.runs[known..]
             .iter()
             .filter(|it| it.shows(Goal::LostData))
             .for_each(self.on_loss);
-        goals
+        outcomes
     }
 }
 

@@ -1,4 +1,9 @@
-//! The order in which the search makes its attempts. Each strategy sweeps rows of the table over the spots.
+//! The order in which the search makes its attempts. Each strategy sweeps rows of the table over
+//! the spots.
+//!
+//! For example, `margin` asks [`Field::spots`] where a pause can matter, and hands these spots to
+//! [`Field::attempts`] two at a time. Budgets count events. So a lock with many messages meets
+//! fewer seeds than one with few.
 
 pub mod calm;
 pub mod case;
@@ -22,11 +27,12 @@ use crate::subject::Subject;
 /// A margin or a case ends early when its runs have taken this many events. It is then not judged.
 const MOST_EVENTS: u64 = 40_000_000;
 
-/// Each size of a fault meets one pair of base runs. It meets the other pairs too, until the runs of its margin or case
-/// have taken this many events.
+/// Each size of a fault meets one pair of base runs. It meets the other pairs too, until the runs
+/// of its margin or case have taken this many events.
 pub const ENOUGH_EVENTS: u64 = 500_000;
 
-/// This many attempts run side by side. The number is fixed, so that the result does not depend on the threads.
+/// This many attempts run side by side. The number is fixed, so that the result does not depend on
+/// the threads.
 pub const BATCH: usize = 2;
 
 /// The base runs of a search.
@@ -35,9 +41,11 @@ pub struct Field<'f> {
     pub subject: &'f dyn Subject,
     pub limits: &'f Limits,
     pub pairs: &'f [[Base; 2]],
-    /// More base runs, in which a renewal meets the grant or the write. Only margins and their sum use them.
+    /// More base runs, in which a renewal meets the grant or the write. Only margins and their sum
+    /// use them.
     pub extra: &'f [Base],
-    /// Runs with only a few moments: where one message overtakes another, and the renewals in the middle of a hold.
+    /// Runs with only a few moments: where one message overtakes another, and the renewals in the
+    /// middle of a hold.
     pub races: &'f [Base],
     /// The moments at which a margin or a case has broken a similar lock.
     pub hinted: &'f [(&'static str, Base)],
@@ -48,7 +56,8 @@ pub struct Field<'f> {
 }
 
 impl<'f> Field<'f> {
-    /// Returns the pair that a size meets in a round. The first round has only the pairs with the whole work.
+    /// Returns the pair that a size meets in a round. The first round has only the pairs with the
+    /// whole work.
     pub fn pair(&self, size: usize, round: usize) -> &'f [Base] {
         let first = self.pairs.len().min(2);
         &self.pairs[if round < first { (size + round) % first } else { round }]
@@ -61,7 +70,7 @@ impl<'f> Field<'f> {
 
     pub fn hinted(&self, row: &Row) -> impl Iterator<Item = &'f Base> + use<'f> {
         let name = row.name;
-        self.hinted.iter().filter(move |it| it.0 == name).map(|it| &it.1)
+        self.hinted.iter().filter(move |(of, _)| *of == name).map(|(_, base)| base)
     }
 
     pub fn bases(&self) -> impl Iterator<Item = &'f Base> + use<'f> {
@@ -88,9 +97,14 @@ impl<'f> Field<'f> {
     }
 
     /// Runs one fault without any other, if the spot allows its size.
-    pub fn attempt_alone(&self, it: &mut Attempt<'_>, row: &Row, size: Duration) -> Option<()> {
-        let is_allowed = !size.is_zero() && self.allows(&it.spot, size);
-        it.with_each_rival(&it.spot.place(row, Some(size)).filter(|_| is_allowed)?)
+    pub fn attempt_alone(
+        &self,
+        attempt: &mut Attempt<'_>,
+        row: &Row,
+        size: Duration,
+    ) -> Option<()> {
+        let is_allowed = !size.is_zero() && self.allows(&attempt.spot, size);
+        attempt.with_each_rival(&attempt.spot.place(row, Some(size)).filter(|_| is_allowed)?)
     }
 
     /// Makes an attempt at each spot, side by side. Returns the runs of each.
@@ -111,8 +125,8 @@ impl<'f> Field<'f> {
         if tally.failure.is_some() {
             return Vec::new();
         }
-        let attempt = |spot: &Spot<'s>| {
-            let mut it = Attempt {
+        let attempt_at = |spot: &Spot<'s>| {
+            let mut attempt = Attempt {
                 subject: self.subject,
                 spot: *spot,
                 wanted,
@@ -120,10 +134,10 @@ impl<'f> Field<'f> {
                 tally: Tally::default(),
                 runs: Vec::new(),
             };
-            make(&mut it);
-            (it.runs, it.tally)
+            make(&mut attempt);
+            (attempt.runs, attempt.tally)
         };
-        let all: Vec<_> = spots.par_iter().map(attempt).collect();
+        let all: Vec<_> = spots.par_iter().map(attempt_at).collect();
         all.iter().for_each(|(_, own)| tally.add(own));
         all.into_iter().map(|(runs, _)| runs).collect()
     }
@@ -137,7 +151,8 @@ pub fn whole_millis(size: Duration) -> Duration {
 /// Says which row and size the runs of an attempt have had.
 pub fn label(attempt: &mut Attempt<'_>, row: &Row, size: Duration) {
     for run in &mut attempt.runs {
-        (run.row, run.size) = (*row, size);
+        run.row = *row;
+        run.size = size;
         run.hint =
             (!run.kinds.is_empty()).then(|| attempt.spot.base.hint(row.name, attempt.spot.moment));
     }

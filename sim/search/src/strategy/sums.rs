@@ -1,4 +1,10 @@
 //! Puts the faults together that the user's limits allow. They use up the same lease.
+//!
+//! For example, a cut delays the grant by 10 s, the holder pauses for 10 s before its write, and
+//! that write is late by 10 s. Together they use up a lease of 30 s.
+//!
+//! Only some orders are tried: the pause first, the network first, and a case before or after one
+//! delay.
 
 use std::time::Duration;
 
@@ -29,28 +35,33 @@ pub fn add_orders(worst: &mut Worst, field: &Field<'_>, sum: Sum) {
         worst.tally.pairs = worst.tally.pairs.max(round + 1);
         let extra = if round == 0 { field.extra } else { &[] };
         let bases: Vec<&Base> = pair.iter().chain(extra).chain(field.hinted(&ALL_LIMITS)).collect();
-        worst.sweep(field, &field.spots(&PAUSE, bases.iter().copied()), &|it| {
-            _ = pause_first(it, field, sum)
+        worst.sweep(field, &field.spots(&PAUSE, bases.iter().copied()), &|attempt| {
+            _ = pause_first(attempt, field, sum)
         });
         for row in [&CUT, &SLOW_MESSAGE].into_iter().filter(|_| !sum.cut.is_zero()) {
             let spots = field.spots(row, bases.iter().copied());
-            worst.sweep(field, &spots, &|it| _ = network_first(it, field, (row, sum.cut), sum));
+            worst.sweep(field, &spots, &|it| _ = network_first(it, field, row, sum.cut, sum));
             // A client gives up on an answer that is too late, so a shorter fault can be worse.
-            let shorter = |it: &mut Attempt<'_>| {
-                let size = sum.cut - part(sum.cut * 3 / 4, it.spot.number + 1);
-                network_first(it, field, (row, size), sum);
+            let shorter = |attempt: &mut Attempt<'_>| {
+                let size = sum.cut - part(sum.cut * 3 / 4, attempt.spot.number + 1);
+                network_first(attempt, field, row, size, sum);
             };
             worst.sweep(field, &spots, &shorter);
         }
     }
+    add_slow_grants(worst, field, sum);
+}
+
+/// Adds runs in which a message before the work is slow by less than the longest cut.
+fn add_slow_grants(worst: &mut Worst, field: &Field<'_>, sum: Sum) {
     let mut before_grant =
         field.spots(&SLOW_MESSAGE, field.bases().take(usize::from(!field.is_short)));
     before_grant.retain(|spot| spot.moment.at < spot.base.works_from && !sum.cut.is_zero());
     let mut size = sum.cut;
     for _ in 0..SLOW_SIZES {
         size -= size / 8;
-        worst.sweep(field, &before_grant, &|it| {
-            _ = network_first(it, field, (&SLOW_MESSAGE, size), sum)
+        worst.sweep(field, &before_grant, &|attempt| {
+            _ = network_first(attempt, field, &SLOW_MESSAGE, size, sum)
         });
     }
 }
@@ -59,21 +70,22 @@ pub fn add_orders(worst: &mut Worst, field: &Field<'_>, sum: Sum) {
 pub fn add_drawn(worst: &mut Worst, field: &Field<'_>, conditions: &Conditions<'_>, sum: Sum) {
     let enough = worst.tally.events + 3 * ENOUGH_EVENTS;
     for seed in DRAWN_SEEDS {
-        if worst.is_done(enough) {
+        if worst.is_done(field, enough) {
             return;
         }
         // A cut also changes the order of messages, so it gets more of the runs.
         let (row, size) = if seed % 5 == 0 { (&PAUSE, sum.pause) } else { (&CUT, sum.cut) };
         let base = (!size.is_zero()).then(|| conditions.drawn(seed, &mut worst.tally)).flatten();
-        worst.sweep(field, &field.spots(row, &base), &|it| {
-            field.attempt_alone(it, row, size);
-            label(it, &ALL_LIMITS, Duration::ZERO);
+        worst.sweep(field, &field.spots(row, &base), &|attempt| {
+            field.attempt_alone(attempt, row, size);
+            label(attempt, &ALL_LIMITS, Duration::ZERO);
         });
     }
 }
 
-/// Adds runs with a case and a cut or a pause, in either order. The second fault comes while the clients recover, or
-/// while a server is still missing. Only a run with the first fault shows these moments.
+/// Adds runs with a case and a cut or a pause, in either order. The second fault comes while the
+/// clients recover, or while a server is still missing. Only a run with the first fault shows these
+/// moments.
 pub fn add_case(
     worst: &mut Worst,
     field: &Field<'_>,
@@ -81,11 +93,12 @@ pub fn add_case(
     rows: &[Row],
     sum: Sum,
 ) {
-    let (enough, mut all) = (worst.tally.events + ENOUGH_EVENTS * 3 / 2, variants(rows));
+    let enough = worst.tally.events + ENOUGH_EVENTS * 3 / 2;
+    let mut all = variants(rows);
     // These cases have used up a limit already.
-    all.retain(|it| !matches!(it.0.act, Act::Pause | Act::LateWrite));
+    all.retain(|(row, _)| !matches!(row.act, Act::Pause | Act::LateWrite));
     for (seed, (case, size)) in DRAWN_SEEDS.zip(all.into_iter().cycle()) {
-        if worst.is_done(enough) || (sum.cut + sum.pause).is_zero() {
+        if worst.is_done(field, enough) || (sum.cut + sum.pause).is_zero() {
             return;
         }
         let Some(calm) = usual.drawn(seed, &mut worst.tally) else { return };
@@ -97,29 +110,32 @@ pub fn add_case(
         };
         let mut both = [(case, size), delay];
         both.rotate_left(usize::from(mixed(seed, 1).is_multiple_of(3)));
-        let [first, second] = both;
+        let [(first_row, first_size), (second_row, second_size)] = both;
         let fits = |size: Duration| !size.is_zero() && field.allows(&spot, size);
-        let first =
-            spot.place(first.0, first.1).filter(|_| both.iter().flat_map(|it| it.1).all(fits));
+        let both_fit = [first_size, second_size].into_iter().flatten().all(fits);
+        let first = spot.place(first_row, first_size).filter(|_| both_fit);
         let Some(Placed { experiment, begins, over, .. }) = first else { continue };
         let Experiment { workload, faults, .. } = &experiment;
-        let (troubled, times) = (Conditions { faults, ..*usual }, begins..over + workload.work);
+        let troubled = Conditions { faults, ..*usual };
+        let times = begins..over + workload.work;
         let base = troubled.watch_during(times, *workload, calm.place, &mut worst.tally);
         let base = base.map(|it| Base { moments: it.sample.clone(), ..it });
-        worst.sweep(field, &field.spots(second.0, &base), &|it| {
-            let Some(placed) = it.spot.place(second.0, second.1) else { return };
-            it.with_slow_write(&Placed { over: placed.over.max(over), ..placed }, rest);
+        worst.sweep(field, &field.spots(second_row, &base), &|attempt| {
+            let Some(placed) = attempt.spot.place(second_row, second_size) else { return };
+            attempt.with_slow_write(&Placed { over: placed.over.max(over), ..placed }, rest);
             // A hint would make the search of a cure begin the case twice.
-            it.runs
-                .iter_mut()
-                .for_each(|run| (run.row, run.size) = (*case, size.unwrap_or_default()));
+            for run in &mut attempt.runs {
+                run.row = *case;
+                run.size = size.unwrap_or_default();
+            }
         });
     }
 }
 
 /// A clock steps and the client stops. Then it is cut off, and its write is late.
 fn pause_first(attempt: &mut Attempt<'_>, field: &Field<'_>, sum: Sum) -> Option<()> {
-    let (spot, at) = (attempt.spot, attempt.spot.begins(&PAUSE));
+    let spot = attempt.spot;
+    let at = attempt.spot.begins(&PAUSE);
     let mut placed = spot.calm();
     // A sum can be harmless where one of its parts is not.
     if !sum.pause.is_zero() && field.allows(&spot, sum.pause) {
@@ -145,20 +161,18 @@ fn pause_first(attempt: &mut Attempt<'_>, field: &Field<'_>, sum: Sum) -> Option
 fn network_first(
     attempt: &mut Attempt<'_>,
     field: &Field<'_>,
-    (row, size): (&Row, Duration),
+    row: &Row,
+    size: Duration,
     mut sum: Sum,
 ) -> Option<()> {
-    let (spot, size) = (attempt.spot, whole_millis(size));
+    let spot = attempt.spot;
+    let size = whole_millis(size);
     let placed =
         spot.place(row, Some(size)).filter(|_| field.allows(&spot, size) && !size.is_zero())?;
     // A client that learns of the cut during its pause does not write.
     let goes_on = attempt.with_slow_write(&placed, sum).is_some();
-    if goes_on
-        && spot.base.is_alone()
-        && !sum.pause.is_zero()
-        && !sum.late.is_zero()
-        && row.act == Act::Cut
-    {
+    let has_both_delays = !sum.pause.is_zero() && !sum.late.is_zero();
+    if goes_on && spot.base.is_alone() && has_both_delays && row.act == Act::Cut {
         sum.pause = Duration::ZERO;
         attempt.with_slow_write(&placed, sum);
     }

@@ -63,7 +63,7 @@ impl Search<'_> {
         let Some(early) = self.early else { return };
         let limits = self.assumed.only(|_| false).for_search();
         self.holds.par_iter().for_each(|hold| {
-            let found = search(subject, *hold, &limits, (self.depth, None), &[], &|_| {});
+            let found = search(subject, *hold, &limits, self.depth, None, &[], &|_| {});
             let Some(calm) = found.cases.first().and_then(|it| it.1.run.as_ref()) else { return };
             let is_lost = calm.level() == Level::LosesData;
             if is_lost || calm.kinds.contains(&ViolationKind::NoProgress) {

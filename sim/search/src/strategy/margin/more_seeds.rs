@@ -1,0 +1,136 @@
+//! Tries to make a margin smaller on base runs with other seeds and other times.
+//!
+//! For example, a cut of 20 s has broken the lock. A cut of 18 s may do so too if the renewals have
+//! another phase. So new base runs meet nine tenths of the margin, and smaller sizes.
+//!
+//! Each step has a budget of events, and can end before it comes to a seed that fails.
+
+use std::time::Duration;
+
+use fencepost_product::{Act, Need, Row, Sizes};
+
+use super::{BUSY_SEEDS, Lead, MORE_SEEDS, Search};
+use crate::base::part;
+use crate::choice::{Conditions, DRAWN_SEEDS, GRANT_SEEDS};
+use crate::moments::Kind;
+use crate::place::is_of_clock;
+use crate::strategy::ENOUGH_EVENTS;
+use crate::table::EVERYDAY;
+
+impl Search<'_> {
+    pub(super) fn on_new_base_runs(&mut self, rows: &[Row], conditions: &Conditions<'_>) {
+        self.among_other_clients(rows, conditions);
+        // Pings between servers use up that budget within a few seeds. Short holds give more grants
+        // for it.
+        if self.field.subject.facts().failover_race().is_some() && conditions.work > 2 * EVERYDAY {
+            self.among_other_clients(rows, &Conditions { work: 2 * EVERYDAY, ..*conditions });
+        }
+        self.under_more_seeds(conditions);
+        self.with_drawn_times(rows, conditions);
+        self.at_more_grants(rows, conditions);
+    }
+
+    /// Returns the larger one of the margins that the search has found so far.
+    fn larger_margin(&self) -> Option<Duration> {
+        self.goals().iter().filter_map(|goal| self.found.least(*goal)).map(|run| run.size).max()
+    }
+
+    /// Tries sizes below the margins on busy clients with other work and other seeds. A message
+    /// that comes late does harm only if a certain client has the lock by then. Each smaller margin
+    /// renews the budget. Without a margin, the sizes lie above that of a near miss.
+    fn among_other_clients(&mut self, rows: &[Row], conditions: &Conditions<'_>) {
+        let Some(row) = rows.first().filter(|it| it.act == Act::Cut) else { return };
+        let mut known_runs = self.found.runs.len();
+        let mut budget_from = self.found.tally.events;
+        for seed in BUSY_SEEDS {
+            if self.found.runs.len() > known_runs {
+                known_runs = self.found.runs.len();
+                budget_from = self.found.tally.events;
+            }
+            let margin = self.larger_margin();
+            let further = |it| if seed % 3 == 2 { part(it / 3, seed) } else { Duration::ZERO };
+            let near = self.leads.first().map(|it| it.size + part(2 * it.size, seed));
+            let Some(size) = margin.map(|it| it * 9 / 10 - further(it)).or(near) else { return };
+            if self.found.tally.events > budget_from + 3 * ENOUGH_EVENTS {
+                return;
+            }
+            let base = conditions.watch(conditions.busy(seed, seed), 0, &mut self.found.tally);
+            let Some(base) = base else { return };
+            let mut spots = self.field.spots(row, [&base]);
+            let has_failed = |kind: &Kind| self.leads.iter().any(|lead| lead.kind == *kind);
+            spots
+                .retain(|it| it.number % 5 == 0 && margin.is_some() || has_failed(&it.moment.kind));
+            self.try_size(row, &spots, size.min(self.found.tried_up_to));
+        }
+    }
+
+    /// Renewals and sessions have timers, and margins depend on their phases. Each smaller margin
+    /// renews the budget.
+    fn with_drawn_times(&mut self, rows: &[Row], conditions: &Conditions<'_>) {
+        let facts = self.field.subject.facts();
+        let has_timers = facts.has(Need::Renewal) || facts.has_sessions;
+        let delay = rows.first().copied().filter(|it| matches!(it.act, Act::Pause | Act::Cut));
+        let step = self.leads.first().map(|it| it.row).filter(|it| is_of_clock(it.act));
+        let Some(row) = &delay.or(step).filter(|_| has_timers) else { return };
+        let mut known_margin = None;
+        let mut budget_from = self.found.tally.events;
+        for seed in DRAWN_SEEDS {
+            let margin = self.larger_margin();
+            if margin != known_margin {
+                known_margin = margin;
+                budget_from = self.found.tally.events;
+            }
+            let enough = ENOUGH_EVENTS * if row.act == Act::Cut { 2 } else { 1 };
+            if self.found.tally.events > budget_from + enough {
+                return;
+            }
+            let Some(base) = conditions.drawn(seed, &mut self.found.tally) else { return };
+            let size = match margin {
+                Some(margin) => margin * 9 / 10 - part(margin / 2, seed % 2 * seed),
+                None => (EVERYDAY + part(EVERYDAY, seed)) * (1 << (seed % 3)),
+            };
+            self.try_size(row, &self.field.spots(row, [&base]), size);
+        }
+    }
+
+    /// Tries cuts of about one session at the grant, under more seeds.
+    fn at_more_grants(&mut self, rows: &[Row], conditions: &Conditions<'_>) {
+        let Some(row) = rows.first().filter(|it| it.act == Act::Cut) else { return };
+        let lease = self.field.subject.facts().usual_lease();
+        let enough = self.found.tally.events + ENOUGH_EVENTS;
+        for seed in GRANT_SEEDS {
+            let open =
+                self.goals().iter().map(|goal| self.found.below(*goal)).max().unwrap_or_default();
+            let size = (lease * 3 / 4 + part(lease, seed)).min(open).min(self.found.tried_up_to);
+            if size < lease / 2 || self.found.tally.events > enough {
+                return;
+            }
+            let base = conditions.at_grant(seed, &mut self.found.tally);
+            self.try_size(row, &self.field.spots(row, &base), size);
+        }
+    }
+
+    /// Repeats each lead on base runs like its own, at a size below the margin.
+    fn under_more_seeds(&mut self, conditions: &Conditions<'_>) {
+        let enough = self.found.tally.events + ENOUGH_EVENTS;
+        for seed in MORE_SEEDS {
+            for Lead { row, base, kind, goal, size, has_shown_goal } in self.leads.clone() {
+                let below = self.found.below(goal);
+                if self.found.tally.events > enough || !has_shown_goal && size > below {
+                    continue;
+                }
+                let Some(base) = conditions.again(&base, seed, &mut self.found.tally) else {
+                    continue;
+                };
+                let mut spots = self.field.spots(&row, [&base]);
+                spots.retain(|spot| {
+                    spot.moment.kind == kind || has_shown_goal && spot.moment.is_renewal()
+                });
+                // A moment that breaks the lock by chance can do so at a far smaller size too.
+                let halves =
+                    if has_shown_goal && row.sizes == Sizes::Margin(2) { seed % 3 } else { 0 };
+                self.try_size(&row, &spots, size.min(below) / (1 << halves));
+            }
+        }
+    }
+}
