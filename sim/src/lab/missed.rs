@@ -4,9 +4,10 @@ use fencepost_faults::FaultKind;
 use fencepost_models::note::Note;
 
 use super::moments;
+use super::refuted::has_token_failed;
 use crate::judge::ViolationKind;
 use crate::report::html::drawing::{capitalised, spaced};
-use crate::scenario::{Backend, Fencing, Outcome, Scenario};
+use crate::scenario::{Backend, Outcome, Scenario};
 use crate::world::history::{History, RecordId};
 use crate::world::{FaultOutcome, Role};
 
@@ -14,8 +15,7 @@ use crate::world::{FaultOutcome, Role};
 pub fn why(scenario: &Scenario, outcome: &Outcome) -> Option<(&'static str, String)> {
     let (history, kinds) = (&outcome.run.history, outcome.verdict.kinds());
     if kinds.contains(&ViolationKind::Oversell) {
-        let has_failed =
-            scenario.fencing() != Fencing::Off && kinds.contains(&ViolationKind::TokenRegression);
+        let has_failed = has_token_failed(scenario, &kinds);
         let why =
             "The lock's token does not grow after this fault. A token that the store issues does";
         return has_failed.then(|| ("You broke the token.", why.to_owned()));

@@ -1,6 +1,7 @@
 //! An answer that an earlier lesson has refuted solves no later task. So the answer meets that lesson's experiment.
 //! The last task of an arc asks for more: its answer meets all experiments, and the runs of its own lesson.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use fencepost_faults::{Action, Fault, FaultKind, REQUESTER, Start, Trigger};
@@ -91,14 +92,18 @@ pub fn by_any_lesson(own: &Lesson, began: &Scenario, answer: &Scenario) -> Resul
             (answer.shop.fencing, answer.shop.lock_use.token_from);
         let kinds = limited(&run).run_for_verdict(run.seed).map_err(not_judged)?.verdict.kinds();
         if kinds.contains(&ViolationKind::Oversell) {
-            let has_failed =
-                run.fencing() != Fencing::Off && kinds.contains(&ViolationKind::TokenRegression);
+            let has_failed = has_token_failed(&run, &kinds);
             let why = if has_failed { "the lock's token does not grow, and " } else { "" };
             let result = ViolationKind::Oversell.sentence(|row| row.clause);
             return Err(format!("In the run \"{}\", {why}{result}", run.title));
         }
     }
     EXPERIMENTS.iter().try_for_each(|it| it.run(began, answer))
+}
+
+/// Whether the store checks tokens, and the lock has given out one that did not grow.
+pub fn has_token_failed(scenario: &Scenario, kinds: &BTreeSet<ViolationKind>) -> bool {
+    scenario.fencing() != Fencing::Off && kinds.contains(&ViolationKind::TokenRegression)
 }
 
 impl Experiment {

@@ -129,12 +129,17 @@ impl Running {
         ControlFlow::Continue(())
     }
 
+    /// Whether an event is the alarm of a server, or of a client between two polls.
+    fn may_be_idle(&self, event: &Upcoming) -> bool {
+        let Upcoming::Alarm { node, .. } = *event else { return false };
+        self.nodes[usize::from(node.0)].listens || self.poll_of(node).is_some()
+    }
+
     fn silence(&self, now: SimTime) -> Option<Silence> {
         let (queue, soon) = (&self.kernel.queue, now + SHORTEST_SILENCE);
-        let may_be_idle = |it: &Upcoming| matches!(*it, Upcoming::Alarm { node, .. } if self.nodes[usize::from(node.0)].listens || self.poll_of(node).is_some());
         // The looks at the watchers take their times from the events.
         if self.rest.has_watchers_awake()
-            || queue.with_times().any(|((at, _), it)| at < soon && !may_be_idle(it))
+            || queue.with_times().any(|((at, _), it)| at < soon && !self.may_be_idle(it))
         {
             return None;
         }

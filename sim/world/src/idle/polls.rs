@@ -4,6 +4,7 @@
 
 use std::time::Duration;
 
+use fencepost_core::lean::Order as _;
 use fencepost_core::machine::{InputId, NodeId, Polling};
 
 use super::Skips;
@@ -52,10 +53,9 @@ impl Running {
 
     /// Returns the clients whose polls are refused. Under a fixed latency they can poll at the same instant, and keep their order.
     pub(super) fn pollers(&self, now: SimTime) -> Vec<Poller> {
-        let mut all: Vec<Poller> = Vec::new();
-        for client in (0..self.nodes.len()).filter_map(|it| self.poller(NodeId(it as u16), now)) {
-            all.insert(all.partition_point(|it| it.due < client.due), client);
-        }
+        let nodes = (0..self.nodes.len()).map(|it| NodeId(it as u16));
+        let mut all: Vec<Poller> = nodes.filter_map(|node| self.poller(node, now)).collect();
+        all.order_by_key(|client| client.due);
         all
     }
 

@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use fencepost_core::lean::Order as _;
 use fencepost_core::machine::{IdleTicks, NodeId};
 use fencepost_core::time::nanos;
 
@@ -37,10 +38,9 @@ impl Ticking {
 impl Running {
     /// Returns the idle servers. `None` if a heartbeat of one of them can be news.
     pub(super) fn ticking_servers(&self, now: SimTime) -> Option<Vec<Ticking>> {
-        let (mut servers, order) = (Vec::new(), |it: &Ticking| (it.period(), it.due));
-        for server in (0..self.nodes.len()).filter_map(|it| self.ticking(NodeId(it as u16), now)) {
-            servers.insert(servers.partition_point(|it| order(it) < order(&server)), server);
-        }
+        let nodes = (0..self.nodes.len()).map(|it| NodeId(it as u16));
+        let mut servers: Vec<Ticking> = nodes.filter_map(|node| self.ticking(node, now)).collect();
+        servers.order_by_key(|server| (server.period(), server.due));
         let agreement = |it: &Ticking| (it.period(), it.ticks.agreement);
         let is_known = |from: &Ticking, link: &LinkId| {
             servers.iter().any(|to| to.node == link.to && agreement(to) == agreement(from))

@@ -46,13 +46,17 @@ impl Round {
 
     /// Returns how many more calls leave it unspent.
     pub fn room(&self) -> u32 {
-        let while_visible = if self.visible { CALLS_WHILE_VISIBLE } else { u32::MAX };
-        let left = while_visible.saturating_sub(self.calls_while_visible);
-        left.min(CALLS_IN_A_RUN.saturating_sub(self.calls)).saturating_sub(1)
+        self.calls_left().saturating_sub(1)
     }
 
     pub fn is_spent(&self) -> bool {
-        self.calls >= CALLS_IN_A_RUN || self.calls_while_visible >= CALLS_WHILE_VISIBLE
+        self.calls_left() == 0
+    }
+
+    fn calls_left(&self) -> u32 {
+        let while_visible = if self.visible { CALLS_WHILE_VISIBLE } else { u32::MAX };
+        let left = while_visible.saturating_sub(self.calls_while_visible);
+        left.min(CALLS_IN_A_RUN.saturating_sub(self.calls))
     }
 }
 
