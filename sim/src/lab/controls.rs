@@ -76,7 +76,7 @@ pub fn controls(
         wanted.extend(["masters", "replicas", "processes"].map(|key| ("backend", key, "")));
     }
     wanted.extend([
-        ("lock", scenario.lock.lease_key(), lease_words(scenario)[0]),
+        ("lock", scenario.lock.lease_key(), lease_words(scenario).label),
         ("shop", "work", "Work time"),
         ("shop", "buyers", "Buyers"),
         ("shop", "stock", "Pieces for sale"),
@@ -175,24 +175,34 @@ fn running_version(scenario: &Scenario) -> Option<String> {
     Some(scenario.version().or(oldest)?.as_str().to_owned())
 }
 
-/// Returns the label, the phrase and the unit of the time after which a lock ends.
-pub fn lease_words(scenario: &Scenario) -> [&'static str; 3] {
+/// How the page names a setting.
+pub struct Words {
+    label: &'static str,
+    /// The beginning of a sentence. `#` stands for the value.
+    pub said: &'static str,
+    unit: &'static str,
+}
+
+/// Returns the words for the time after which a lock ends.
+pub fn lease_words(scenario: &Scenario) -> Words {
     match scenario.lock.lease_key() {
-        "session_timeout" => ["Session timeout", "With a session timeout of #", "s"],
-        _ => ["Lease", "With a lease of #", "s"],
+        "session_timeout" => {
+            Words { label: "Session timeout", said: "With a session timeout of #", unit: "s" }
+        }
+        _ => Words { label: "Lease", said: "With a lease of #", unit: "s" },
     }
 }
 
 /// Returns the settings whose whole range the page can try.
 pub fn sliders(scenario: &Scenario, keeps: &[String]) -> Vec<Slider> {
-    let slider = |key: String, [label, said, unit]: [&'static str; 3], [least, most]: [u32; 2]| {
+    let slider = |key: String, Words { label, said, unit }, [least, most]: [u32; 2]| {
         let is_kept = is_kept(keeps, &key);
         Slider { key, label, said, unit, least, most, is_kept }
     };
     let lease =
         || slider(format!("lock.{}", scenario.lock.lease_key()), lease_words(scenario), [1, 60]);
-    let work = ["Work time", "If the work of a buyer takes #", "s"];
-    let buyers = ["Buyers", "If the number of buyers is #", ""];
+    let work = Words { label: "Work time", said: "If the work of a buyer takes #", unit: "s" };
+    let buyers = Words { label: "Buyers", said: "If the number of buyers is #", unit: "" };
     let others = [
         slider("shop.work".to_owned(), work, [0, 30]),
         slider("shop.buyers".to_owned(), buyers, [1, 20]),

@@ -123,7 +123,7 @@ fn cause(change: &str, edited: &Edited) -> String {
             _ => "if the store checks the token of each read and write".to_owned(),
         },
         _ if key.strip_prefix("lock.") == Some(scenario.lock.lease_key()) => {
-            lease_words(scenario)[1].to_lowercase().replace('#', &with_space(value))
+            lease_words(scenario).said.to_lowercase().replace('#', &with_space(value))
         }
         _ if number.is_some() => fault(number).unwrap_or_else(|| "now".to_owned()),
         _ => format!("with `{key} = {value}`"),

@@ -1,4 +1,8 @@
 //! Decides whether a run could have shown a failure.
+//!
+//! For example, only one copy ever asks for the lock. That run would pass with any lock, so it gets
+//! a doubt and is "not judged". Each doubt has a cause, and a next step for the user. This checker
+//! does not know which code of the program has run.
 
 use std::time::Duration;
 
@@ -64,8 +68,8 @@ pub fn has_nothing_to_judge(log: &Log) -> bool {
         && log.copies.iter().all(|it| !it.failed);
     let has_touched_data =
         log.shows_data() || log.host.verify_reads.is_none_or(|it| it.changed_file);
-    let is_verified = has_lost && has_touched_data
-        || log.is_of_rounds() && log.copies.iter().any(|it| !it.failed);
+    let can_play_rounds = || log.is_of_rounds() && log.copies.iter().any(|it| !it.failed);
+    let is_verified = has_lost && has_touched_data || can_play_rounds();
     !log.has_grants() && !has_inferred && !is_verified && log.span.end != End::Interrupted
 }
 
@@ -74,7 +78,8 @@ pub const fn is_data_judged(log: &Log, verdict: &Verdict) -> bool {
     verdict.books.sold > 0 || log.verification.is_some()
 }
 
-/// Says that a copy has computed for so long that its lease might have ended in real time, if it has.
+/// Says that a copy has computed for so long that its lease might have ended in real time, if it
+/// has.
 pub fn long_computation(log: &Log) -> Option<String> {
     let computed = log.observations.computed;
     let is_long = match log.lock.last.expiry {
@@ -182,17 +187,13 @@ impl Coverage<'_> {
 
     fn rivals(&self) -> Option<Doubt> {
         const READ_OUTPUT: &str = "Read its output, and let the program survive that error.";
-        let death =
-            deaths(self.log).next().filter(|_| self.observations.contention.holders.len() < 2);
+        let lacks_second_holder = self.observations.contention.holders.len() < 2;
+        let death = deaths(self.log).next().filter(|_| lacks_second_holder);
         match (&self.observations.refusal, death) {
-            (Some((error, next_step)), _) if self.observations.contention.holders.len() < 2 => {
-                Some(doubt(
-                    format!(
-                        "The model refused a command ({error}), and no second copy got the lock."
-                    ),
-                    *next_step,
-                ))
-            }
+            (Some((error, next_step)), _) if lacks_second_holder => Some(doubt(
+                format!("The model refused a command ({error}), and no second copy got the lock."),
+                *next_step,
+            )),
             (_, Some(death)) => {
                 Some(doubt(format!("{death} No second copy got the lock."), READ_OUTPUT))
             }
@@ -212,15 +213,10 @@ impl Coverage<'_> {
     /// The same copy can win each race for a try-lock, and the other one then never waits.
     fn has_refused_rival(&self) -> bool {
         let holders = &self.observations.contention.holders;
-        let of_others = self
-            .log
-            .traffic
-            .exchanges
-            .iter()
-            .filter(|it| !holders.is_empty() && !holders.contains(&it.copy));
+        let is_rival = |copy| !holders.is_empty() && !holders.contains(&copy);
+        let mut of_rivals = self.log.traffic.exchanges.iter().filter(|it| is_rival(it.copy));
         let roles = self.log.roles();
-        of_others
-            .into_iter()
+        of_rivals
             .any(|it| roles.of(&it.request) == Role::Take && it.is_answered && !it.is_granted())
     }
 
@@ -273,12 +269,8 @@ impl Coverage<'_> {
                 "Check your own database with `--setup` and `--verify`, or sell the stock at `SHOP_URL`.",
             ));
         }
-        let is_short = self
-            .log
-            .made
-            .last()
-            .and_then(|it| it.usual_hold)
-            .is_some_and(|hold| hold < SHORTEST_HOLD);
+        let usual_hold = self.log.made.last().and_then(|it| it.usual_hold);
+        let is_short = usual_hold.is_some_and(|hold| hold < SHORTEST_HOLD);
         let cause = format!(
             "A copy keeps the lock for less than {}, so a pause may have missed the time between its read and its write.",
             show(SHORTEST_HOLD),

@@ -1,4 +1,8 @@
 //! Tells the harm of a dead server from a mistake of the program.
+//!
+//! For example, a long wait is excused while no replica has replaced a dead master.
+//! But Redlock has to go on with four of its five servers, so an end of all grants is a stuck lock.
+//! Only the deaths of named faults count here, and not the outages of a search.
 
 use std::time::Duration;
 
@@ -8,30 +12,37 @@ use fencepost_product::Need;
 use fencepost_search::{ELECTION, Phase};
 use fencepost_world::SimTime;
 
-use super::findings::{Doubt, doubt};
+use super::findings::{Doubt, Stuck, doubt};
 use crate::log::{End, Log};
 use crate::settings::Settings;
 use crate::step::longest_rest;
 use crate::time::size_in_words;
 
-/// Returns each server that a named fault has killed for good, and when.
-fn dead(log: &Log) -> impl Iterator<Item = (&str, SimTime)> {
+struct Death<'l> {
+    server: &'l str,
+    at: SimTime,
+}
+
+/// Returns each server that a named fault has killed for good.
+fn dead(log: &Log) -> impl Iterator<Item = Death<'_>> {
     let faults = log.run.faults.iter().filter(|_| !log.plan.named().is_empty());
-    faults.filter_map(|it| match &it.fault.action {
-        Action::PowerLoss { node } => Some((node.as_str(), it.began_at?)),
+    faults.filter_map(|record| match &record.fault.action {
+        Action::PowerLoss { node } => Some(Death { server: node.as_str(), at: record.began_at? }),
         _ => None,
     })
 }
 
 /// Returns a dead master whose successor the copies cannot have found by this time.
 pub fn unreplaced(log: &Log, at: SimTime) -> Option<&str> {
-    let (master, died) =
-        dead(log).filter(|it| it.1 <= at && log.lock.facts.has(Need::Replicas)).last()?;
-    let mut promotions = log.run.history.notes().filter(|it| matches!(it.2, Note::Promoted));
-    (!promotions.any(|it| died < it.1.at && it.1.at + ELECTION <= at)).then_some(master)
+    let death = dead(log).filter(|it| it.at <= at && log.lock.facts.has(Need::Replicas)).last()?;
+    let is_replaced = log.run.history.notes().any(|(_, record, note)| {
+        matches!(note, Note::Promoted) && death.at < record.at && record.at + ELECTION <= at
+    });
+    (!is_replaced).then_some(death.server)
 }
 
-/// The copies go on while the master of another shard is dead, and can be done before the cluster notices it.
+/// The copies go on while the master of another shard is dead, and can be done before the cluster
+/// notices it.
 pub fn unseen_failover(log: &Log) -> Option<String> {
     let master = unreplaced(log, log.span.closed + ELECTION)?;
     (log.span.end == End::AllEnded).then(|| {
@@ -45,7 +56,7 @@ pub fn unseen_failover(log: &Log) -> Option<String> {
 pub fn left_out(settings: &Settings, log: &Log) -> Option<Doubt> {
     let name = log.never_began().find(|it| it.kills_master())?.name();
     let home = log.lock.last.home.as_deref().or(log.lock.last.real_home.as_deref());
-    let dead = Vec::from_iter(dead(log).map(|it| it.0));
+    let dead = Vec::from_iter(dead(log).map(|it| it.server));
     let key = if log.lock.facts.has(Need::Replicas) { "replicas" } else { "servers" };
     settings.servers.next_to_die(home, &dead).is_none().then(|| {
         doubt(
@@ -55,10 +66,11 @@ pub fn left_out(settings: &Settings, log: &Log) -> Option<Doubt> {
     })
 }
 
-/// Returns the end of all grants after the death of an independent server. The judge takes any dead server for an excuse.
-pub fn unused_majority(log: &Log, stuck_after: Duration) -> Option<(SimTime, String)> {
+/// Returns the end of all grants after the death of an independent server.
+/// The judge takes any dead server for an excuse.
+pub fn unused_majority(log: &Log, stuck_after: Duration) -> Option<Stuck> {
     let lock = &log.lock.last;
-    let (server, died) =
+    let Death { server, at: died } =
         dead(log).last().filter(|_| log.lock.facts.has(Need::IndependentServers))?;
     let last_hold = log.steps.iter().rfind(|it| {
         matches!(it.kind.phase, Phase::Start | Phase::Done) || it.kind.request.is_of_shop
@@ -71,7 +83,7 @@ pub fn unused_majority(log: &Log, stuck_after: Duration) -> Option<(SimTime, Str
         "no copy got the lock for {} after {server} had died, although a majority of the servers was up",
         size_in_words(patience)
     );
-    (!lock.is_held() && at < log.span.closed).then_some((at, detail))
+    (!lock.is_held() && at < log.span.closed).then_some(Stuck { at, detail })
 }
 
 #[cfg(test)]

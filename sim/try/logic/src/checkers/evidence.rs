@@ -1,4 +1,8 @@
 //! Counts what a pass rests on, and finds a load that has shown nothing.
+//!
+//! For example, a service answers each request with 403, or rolls back each order.
+//! `--verify` then passes on untouched data, so the run gets a doubt.
+//! Only the traffic that fencepost reads counts: it sees no write to a file.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,7 +12,8 @@ use super::findings::{Doubt, Evidence, doubt};
 use crate::log::{End, Log};
 use crate::settings::Settings;
 
-/// HTTP's first status for a redirect, its first for a refusal, and its first for a failure of the server.
+/// HTTP's first status for a redirect, its first for a refusal, and its first for a failure of the
+/// server.
 const REDIRECTED: u16 = 300;
 const REFUSED: u16 = 400;
 const FAILED: u16 = 500;
@@ -21,18 +26,20 @@ pub fn evidence(settings: &Settings, log: &Log) -> Evidence {
             *own.entry(status).or_default() += 1;
         }
     }
-    let (mut writes, mut meetings, mut writers) = (0, 0, BTreeMap::new());
+    let mut writes = 0;
+    let mut meetings = 0;
+    let mut writers = BTreeMap::new();
     let keys = log.lock_keys();
-    let committed = log.traffic.committed().into_iter().map(|it| &log.traffic.exchanges[it.0]);
+    let committed =
+        log.traffic.committed().into_iter().map(|(place, _)| &log.traffic.exchanges[place]);
     for exchange in committed.filter(|it| !written_data(&it.request, &keys).is_empty()) {
         let mut has_met = false;
         for access in exchange.request.accesses.iter().filter(|it| !keys.contains(&*it.place)) {
             // A new row is one that the other copies have not written.
             let data = (&access.place, if access.is_insert { &[][..] } else { &access.filter[..] });
             let whole = (&access.place, &[][..]);
-            has_met |= [data, whole]
-                .iter()
-                .any(|it| writers.get(it).is_some_and(|it| *it != exchange.copy));
+            let is_of_other_copy = |key| writers.get(&key).is_some_and(|it| *it != exchange.copy);
+            has_met |= is_of_other_copy(data) || is_of_other_copy(whole);
             if access.is_write {
                 writers.insert(data, exchange.copy);
             }
@@ -40,17 +47,13 @@ pub fn evidence(settings: &Settings, log: &Log) -> Evidence {
         writes += 1;
         meetings += u64::from(has_met);
     }
-    Evidence {
-        requests,
-        writes,
-        meetings,
-        faults: (log.made.iter().filter(|it| it.has_target()).count() + log.rounds.played.len())
-            as u64,
-    }
+    let attempts = log.made.iter().filter(|it| it.has_target()).count();
+    let faults = (attempts + log.rounds.played.len()) as u64;
+    Evidence { requests, writes, meetings, faults }
 }
 
-/// Returns the places and columns that a write changes, without the locks. The name of a procedure or a script stands for
-/// the data that it does not name.
+/// Returns the places and columns that a write changes, without the locks.
+/// The name of a procedure or a script stands for the data that it does not name.
 fn written_data<'r>(request: &'r Request, lock_keys: &BTreeSet<&str>) -> Vec<(&'r str, &'r str)> {
     let written = request.accesses.iter().filter(|it| it.is_write);
     if !request.statement.is_sql() && request.statement.purpose != Purpose::Write {
@@ -62,7 +65,8 @@ fn written_data<'r>(request: &'r Request, lock_keys: &BTreeSet<&str>) -> Vec<(&'
     let mut all = Vec::new();
     for access in written.filter(|it| request.statement.is_sql() || !lock_keys.contains(&*it.place))
     {
-        let columns = access.columns.iter().filter(|_| !access.is_insert).map(|it| &*it.0);
+        let columns =
+            access.columns.iter().filter(|_| !access.is_insert).map(|(name, _)| name.as_str());
         all.extend(columns.chain([""]).map(|it| (&*access.place, it)));
     }
     all
@@ -102,7 +106,7 @@ fn refused(Evidence { requests, writes, .. }: &Evidence) -> Option<Doubt> {
     }
     // A copy that always loses the race may rightly refuse all its requests.
     let (copy, statuses) =
-        requests.iter().find(|it| it.1.keys().all(|status| *status >= FAILED))?;
+        requests.iter().find(|(_, counts)| counts.keys().all(|status| *status >= FAILED))?;
     Some(doubt(
         format!("{copy} answered each request with {}.", listed(statuses.keys().collect())),
         "Read its output, and correct the cause.",
@@ -120,12 +124,13 @@ fn cut_off(settings: &Settings, log: &Log) -> Option<Doubt> {
         .then(|| doubt("The run ended before its load did.", next_step))
 }
 
-/// A fault has to meet each write of the data. A server in a protocol of its own may only keep the lock.
+/// A fault has to meet each write of the data.
+/// A server in a protocol of its own may only keep the lock.
 fn unreadable(settings: &Settings, log: &Log) -> Option<Doubt> {
     let is_data_there = settings.has_verify && !log.observations.shop.is_used;
     let is_foreign = |it: Unreadable| matches!(it, Unreadable::Http2 | Unreadable::UnknownProtocol);
     let (server, why) =
-        log.traffic.unreadable.iter().find(|it| is_data_there && !is_foreign(it.1))?;
+        log.traffic.unreadable.iter().find(|(_, why)| is_data_there && !is_foreign(*why))?;
     Some(doubt(
         format!("fencepost cannot read the requests to `{server}`: {why}."),
         "Turn off TLS and zstd for this server under test.",
@@ -137,9 +142,10 @@ fn uncommitted(settings: &Settings, log: &Log, evidence: &Evidence) -> Option<Do
     if !settings.has_verify || log.observations.shop.is_used || !has_whole_traffic(log) {
         return None;
     }
-    let (exchanges, keys) = (&log.traffic.exchanges, log.lock_keys());
+    let exchanges = &log.traffic.exchanges;
+    let keys = log.lock_keys();
     let committed =
-        Vec::from_iter(log.traffic.committed().iter().map(|it| &exchanges[it.0].request));
+        Vec::from_iter(log.traffic.committed().iter().map(|(place, _)| &exchanges[*place].request));
     let data = BTreeSet::from_iter(committed.iter().flat_map(|it| written_data(it, &keys)));
     let statements = BTreeSet::from_iter(committed.iter().map(|it| &it.statement));
     let is_verified = |request: &Request| {
@@ -152,27 +158,22 @@ fn uncommitted(settings: &Settings, log: &Log, evidence: &Evidence) -> Option<Do
     let may_be_order =
         |request: &&Request| !has_verified_write || is_verified(request) || names_no_data(request);
     let mut undone = BTreeMap::<_, u64>::new();
-    for request in
-        exchanges.iter().filter(|it| it.has_written()).map(|it| &it.request).filter(may_be_order)
-    {
-        if !statements.contains(&request.statement)
-            && written_data(request, &keys).iter().any(|it| !data.contains(it))
-        {
+    let has_own_data = |request| written_data(request, &keys).iter().any(|it| !data.contains(it));
+    let writes = exchanges.iter().filter(|it| it.has_written()).map(|it| &it.request);
+    for request in writes.filter(may_be_order) {
+        if !statements.contains(&request.statement) && has_own_data(request) {
             *undone.entry(&request.statement).or_default() += 1;
         }
     }
     // Each fault, and the end of the run, can undo a rare write once.
     let by_chance = if evidence.writes == 0 { 0 } else { evidence.faults + 1 };
-    let cause = match undone.into_iter().find(|it| it.1 > by_chance) {
+    let has_procedure = || committed.iter().any(|it| it.statement.is_sql() && names_no_data(it));
+    let cause = match undone.into_iter().find(|(_, times)| *times > by_chance) {
         Some((statement, _)) => format!(
             "No `{}` took effect: the copies rolled it back or never committed it.",
             statement.name
         ),
-        None if has_verified_write
-            || committed.iter().any(|it| it.statement.is_sql() && names_no_data(it)) =>
-        {
-            return None;
-        }
+        None if has_verified_write || has_procedure() => return None,
         None => {
             let in_vain =
                 exchanges.iter().find(|it| it.has_succeeded() && is_verified(&it.request))?;
@@ -231,10 +232,10 @@ mod tests {
         "1 WRITE 9 / 1 WRITE 8 / 2 WRITE 7 / 2 UPDATE item SET stock = 1 WHERE id = 2";
 
     fn answering(mut log: Log, statuses: &[(usize, u16)]) -> Log {
-        let call = |it: &(usize, u16)| Call {
-            copy: it.0,
+        let call = |&(copy, status): &(usize, u16)| Call {
+            copy,
             at: at(0),
-            answer: Some((it.1, at(1))),
+            answer: Some((status, at(1))),
             ..Call::default()
         };
         log.traffic.calls = statuses.iter().map(call).collect();

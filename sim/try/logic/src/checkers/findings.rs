@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use fencepost_world::SimTime;
 use fencepost_world::judge::{JudgeSettings, Level, LockHome, Unjudged, Verdict, Violation};
 use serde::Serialize;
 
@@ -27,7 +28,8 @@ impl Findings {
     }
 
     pub fn level(&self) -> Level {
-        if self.has_failed || self.doubts.is_empty() { self.rank().1 } else { Level::NotJudged }
+        let (has_failed, level) = self.rank();
+        if has_failed || self.doubts.is_empty() { level } else { Level::NotJudged }
     }
 }
 
@@ -36,7 +38,8 @@ impl Findings {
 pub struct Evidence {
     /// The number of requests that each copy has answered with each status.
     pub requests: BTreeMap<String, BTreeMap<u16, u64>>,
-    /// The writes of data that have taken effect, and those of them to data that another copy had last written.
+    /// The writes of data that have taken effect, and those of them to data that another copy had
+    /// last written.
     pub writes: u64,
     pub meetings: u64,
     pub faults: u64,
@@ -48,6 +51,12 @@ pub struct CheckerResult {
     pub violations: Vec<Violation>,
     pub unjudged: Vec<Unjudged>,
     pub warnings: Vec<String>,
+}
+
+/// A stuck lock that a checker has found without the judge.
+pub struct Stuck {
+    pub at: SimTime,
+    pub detail: String,
 }
 
 /// How long a lock may be free while a copy waits, and how long a copy may wait.

@@ -1,4 +1,5 @@
-//! Judges a run. Each checker reads only the settings and the log, and nothing changes its findings.
+//! Judges a run.
+//! Each checker reads only the settings and the log, and nothing changes its findings.
 //!
 //! ```text
 //! safety     two holders, and lost data      progress   a stuck lock, and a long wait
@@ -6,7 +7,7 @@
 //! deaths     what a dead server excuses
 //! coverage   why the run could not have shown a failure
 //! evidence   what a pass rests on            collision  the two requests that have lost data
-//! named      the same for each named fault   warnings   what else the user should know
+//! named      named faults that say little    warnings   what else the user should know
 //! ```
 
 pub mod collision;
@@ -33,7 +34,8 @@ use crate::settings::Settings;
 
 pub fn check(settings: &Settings, log: &Log) -> Findings {
     let patience = progress::patience(settings, log);
-    // The judge of a simulation takes each note for a fact. Two checkers say which of its findings this log supports.
+    // The judge of a simulation takes each note for a fact.
+    // Two checkers say which of its findings this log supports.
     let mut verdict = judge(&log.run.history, &patience.for_judge(log.lock.place.clone()));
     let mut safety = safety::check(log, &verdict);
     let progress = match log.plan.rounds() {
@@ -45,7 +47,8 @@ pub fn check(settings: &Settings, log: &Log) -> Findings {
     verdict.violations = [safety.violations, progress.violations].concat();
     verdict.violations.sort_by_key(|it| it.record);
     verdict.unjudged = [progress.unjudged, safety.unjudged].concat();
-    let (inconclusive, misuses) = (named::inconclusive(log), warnings::misuses(settings, log));
+    let inconclusive = named::inconclusive(log);
+    let misuses = warnings::misuses(settings, log);
     let evidence = evidence::evidence(settings, log);
     let doubts = [
         evidence::doubts(settings, log, &evidence),

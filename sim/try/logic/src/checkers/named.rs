@@ -1,4 +1,8 @@
 //! Finds the named faults that began and say little about the lock.
+//!
+//! For example, `--faults pause` stops a holder, but no other copy waits for the lock. Any lock
+//! would survive that. A fault gets only the first reason that applies. `strategy/results.rs` has
+//! the reasons for the attempts of a search.
 
 use fencepost_search::{ELECTION, Phase};
 
@@ -20,9 +24,13 @@ pub fn inconclusive(log: &Log) -> Vec<Inconclusive> {
 }
 
 fn weakness(made: &AttemptRecord, log: &Log) -> Option<Inconclusive> {
-    let (named, handover) = (*log.plan.named().get(made.entry)?, made.handover);
-    let (now, end, expiry) = (log.run.history.end(), log.span.end, log.lock.last.expiry);
-    let (length, since_end) = (made.length(now), now.saturating_since(made.ended.unwrap_or(now)));
+    let named = *log.plan.named().get(made.entry)?;
+    let handover = made.handover;
+    let now = log.run.history.end();
+    let end = log.span.end;
+    let expiry = log.lock.last.expiry;
+    let length = made.length(now);
+    let since_end = now.saturating_since(made.ended.unwrap_or(now));
     let fault = made.fault.and_then(|it| log.run.faults.get(it.0 as usize));
     let has_fired = fault.is_some_and(|it| it.fired);
     let has_later_grant = log.steps[made.step + 1..].iter().any(|it| it.kind.phase == Phase::Start);
@@ -38,6 +46,10 @@ fn weakness(made: &AttemptRecord, log: &Log) -> Option<Inconclusive> {
     let must_pass_on = made.ends_lease()
         && expiry != Expiry::Never
         && (expiry != Expiry::Unknown || length < LONGEST_LEASE);
+    let lacks_master = || end != End::AllEnded && unreplaced(log, now + ELECTION).is_some();
+    let is_clock_step = named == Named::Clock && !made.attempt.drifts;
+    let lacks_timely_rival =
+        handover.granted.is_none() && (handover.has_expired || handover.wanted.is_none());
     let (reason, next_step) = if end != End::AllEnded && since_end < SHOWS_WITHIN {
         ("the run ended before it could do harm", "Raise `--limit`.")
     } else if !has_fired {
@@ -45,21 +57,14 @@ fn weakness(made: &AttemptRecord, log: &Log) -> Option<Inconclusive> {
             "it had no effect",
             "Leave it out of `--faults`, or let a copy talk to the servers while it has the lock.",
         )
-    } else if named.kills_master()
-        && end != End::AllEnded
-        && unreplaced(log, now + ELECTION).is_some()
-    {
+    } else if named.kills_master() && lacks_master() {
         (
             "the servers did not replace their dead master in this run",
             "Check that the settings of the servers allow a failover, or try another `--seed`.",
         )
     } else if is_at_shop && has_sold_out(made, log) {
         (SOLD_OUT, "Raise `--stock`.")
-    } else if named == Named::Clock
-        && !made.attempt.drifts
-        && handover.granted.is_none()
-        && (handover.has_expired || handover.wanted.is_none())
-    {
+    } else if is_clock_step && lacks_timely_rival {
         (
             "no other copy asked for the lock while the holder worked",
             "Let a copy that waits ask more often, or let a copy work for longer under the lock.",

@@ -1,4 +1,9 @@
 //! Finds a stuck lock and a long wait.
+//!
+//! For example, a holder is killed, and its key has no expiry. The other copies then wait until the
+//! run ends. This checker also finds a release that is never sent, and work that stops after a
+//! fault. It judges no wait if it cannot tell a copy that waits from an idle one. `probe` judges
+//! the runs with rounds.
 
 use std::time::Duration;
 
@@ -14,7 +19,7 @@ use fencepost_world::judge::ViolationKind::{LongWait, StuckLock};
 use fencepost_world::judge::{LockHome, Unjudged, Verdict, Violation, judge};
 
 use super::deaths::{unreplaced, unseen_failover, unused_majority};
-use super::findings::{CheckerResult, Patience};
+use super::findings::{CheckerResult, Patience, Stuck};
 use super::safety::why_no_holds;
 use crate::bounds::{Bounds, LEAST_STUCK};
 use crate::lease::{Expiry, LONGEST_LEASE};
@@ -28,7 +33,8 @@ use crate::time::{Time, seconds, size_in_words};
 const SOON: Duration = Duration::from_secs(1);
 
 pub fn patience(settings: &Settings, log: &Log) -> Patience {
-    let (bounds, end) = (Bounds::of(settings, &log.plan, log.span.time), log.run.history.end());
+    let bounds = Bounds::of(settings, &log.plan, log.span.time);
+    let end = log.run.history.end();
     let lease = log.lock.last.rounded_lease();
     let stuck_after = match &log.plan.faults {
         Faults::AtMoments(series) => {
@@ -68,16 +74,15 @@ pub fn check(
         }
         None => waits(settings, log, judged, patience),
     };
-    for (at, detail) in missing_releases(settings, log)
+    let after_death =
+        unused_majority(log, patience.stuck_after).filter(|_| why_waits_are_unseen(log).is_none());
+    let stuck = missing_releases(settings, log)
         .into_iter()
         .chain(stopped_work(log))
-        .chain(
-            unused_majority(log, patience.stuck_after)
-                .filter(|_| why_waits_are_unseen(log).is_none()),
-        )
+        .chain(after_death)
         .chain(lockout(log, true))
-        .chain(hang(settings, log))
-    {
+        .chain(hang(settings, log));
+    for Stuck { at, detail } in stuck {
         let record = log.run.history.records().partition_point(|it| it.at < at);
         part.violations.push(Violation::new(StuckLock, at, RecordId(record as u32), detail));
         part.unjudged.retain(|it| it.kind != StuckLock);
@@ -93,7 +98,7 @@ fn why_waits_are_unseen(log: &Log) -> Option<&'static str> {
     {
         return Some("fencepost cannot see the lease, or tell a copy that waits from an idle one");
     }
-    (log.plan.reading.infers_jobs || log.lacks_holds()).then_some(why_no_holds(log))
+    (log.plan.reading.infers_jobs || log.lacks_holds()).then_some(why_no_holds(log).in_words())
 }
 
 fn waits(settings: &Settings, log: &Log, judged: &Verdict, patience: Patience) -> CheckerResult {
@@ -121,9 +126,11 @@ fn waits(settings: &Settings, log: &Log, judged: &Verdict, patience: Patience) -
     }
 }
 
-/// No lock is stuck while a real server is down. These servers are the last nodes, and have no vote in a majority.
+/// No lock is stuck while a real server is down.
+/// These servers are the last nodes, and have no vote in a majority.
 fn beside_real_servers(settings: &Settings, log: &Log, patience: Patience) -> Option<Verdict> {
-    let (mut place, real) = (log.lock.place.clone(), settings.servers.real.len());
+    let mut place = log.lock.place.clone();
+    let real = settings.servers.real.len();
     let (LockHome::Servers(servers) | LockHome::Majority(servers)) = &mut place else {
         return None;
     };
@@ -131,13 +138,14 @@ fn beside_real_servers(settings: &Settings, log: &Log, patience: Patience) -> Op
     (real > 0).then(|| judge(&log.run.history, &patience.for_judge(place)))
 }
 
-/// Whether no copy has released the lock during a wait, and a holder was at work in its second half.
+/// Whether no copy has released the lock during a wait, and a holder was at work in its second
+/// half.
 fn has_leader(log: &Log, until: SimTime, wait: Duration) -> bool {
     let last = |time| log.steps.iter().filter(move |it| it.at <= until && it.at + time >= until);
-    let is_work = |it: &Step| {
-        it.kind.phase == Phase::Sent
-            && it.kind.state == State::Holding
-            && it.kind.request.is_of_shop == log.observations.shop.is_used
+    let is_work = |Step { kind, .. }: &Step| {
+        kind.phase == Phase::Sent
+            && kind.state == State::Holding
+            && kind.request.is_of_shop == log.observations.shop.is_used
     };
     log.lock.last.lease().is_some()
         && !forgotten_locks(log).any(|it| it.until.is_some())
@@ -146,27 +154,30 @@ fn has_leader(log: &Log, until: SimTime, wait: Duration) -> bool {
 }
 
 /// Returns the releases that a copy has never sent, or has sent where they free nothing.
-fn missing_releases(settings: &Settings, log: &Log) -> Vec<(SimTime, String)> {
+fn missing_releases(settings: &Settings, log: &Log) -> Vec<Stuck> {
     let unsent =
         forgotten_locks(log).filter(|it| log.plan.is_of_search() && it.was_wanted && !it.has_asked);
-    let unsent =
-        unsent.map(|it| (it.until.unwrap_or(log.span.closed), describe(it, settings, log)));
+    let unsent = unsent.map(|left| Stuck {
+        at: left.until.unwrap_or(log.span.closed),
+        detail: describe(left, settings, log),
+    });
     let is_before_faults =
         |at: SimTime| log.run.faults.iter().all(|it| it.began_at.is_none_or(|began| began > at));
     let stray =
-        log.observations.statements.stray_release.iter().filter(|it| is_before_faults(it.1));
+        log.observations.statements.stray_release.iter().filter(|(_, at, _)| is_before_faults(*at));
     let stray = stray.map(|(copy, at, statement)| {
         let name = &settings.copies[*copy];
         let detail = format!(
             "{name} sent `{statement}` on a connection that never asked for the lock, so it released nothing"
         );
-        (*at, detail)
+        Stuck { at: *at, detail }
     });
     unsent.chain(stray).collect()
 }
 
-/// Returns the end of a program's work, if a fault has brought it about. That needs no lock that fencepost knows.
-fn stopped_work(log: &Log) -> Option<(SimTime, String)> {
+/// Returns the end of a program's work, if a fault has brought it about.
+/// That needs no lock that fencepost knows.
+fn stopped_work(log: &Log) -> Option<Stuck> {
     let made = log.made.iter().find(|it| it.aftermath.has_stopped)?;
     let length = size_in_words(made.length(log.span.closed));
     let detail = match made.attempt.keeps_server_down() {
@@ -177,12 +188,13 @@ fn stopped_work(log: &Log) -> Option<(SimTime, String)> {
             "the copies placed no further order in the {length} after the fault. Without it, they go on"
         ),
     };
-    Some((made.ended.unwrap_or(log.span.closed), detail))
+    Some(Stuck { at: made.ended.unwrap_or(log.span.closed), detail })
 }
 
-/// Returns the end of an attempt after which only one copy has got the lock. `is_endless` asks for a lock that has
-/// outlasted its lease between two holds. The lease may end any other one, as soon as its copy stays away.
-pub fn lockout(log: &Log, is_endless: bool) -> Option<(SimTime, String)> {
+/// Returns the end of an attempt after which only one copy has got the lock.
+/// `is_endless` asks for a lock that has outlasted its lease between two holds.
+/// The lease may end any other one, as soon as its copy stays away.
+pub fn lockout(log: &Log, is_endless: bool) -> Option<Stuck> {
     let outlasts = |kept: Duration| match log.lock.last.expiry {
         Expiry::After(lease) => kept > lease,
         expiry => expiry == Expiry::Never,
@@ -193,35 +205,39 @@ pub fn lockout(log: &Log, is_endless: bool) -> Option<(SimTime, String)> {
     let detail = format!(
         "one copy failed to free the lock, and took it again and again. No other copy got it in the {length} after the fault"
     );
-    Some((made.ended?, detail))
+    Some(Stuck { at: made.ended?, detail })
 }
 
-/// Returns the end of a program's work without any fault: a copy waits for another one that does nothing.
-fn hang(settings: &Settings, log: &Log) -> Option<(SimTime, String)> {
+/// Returns the end of a program's work without any fault: a copy waits for another one that does
+/// nothing.
+fn hang(settings: &Settings, log: &Log) -> Option<Stuck> {
     let (copy, since) = log
         .observations
         .standstill(&log.lock.last)
-        .filter(|it| log.made.is_empty() && log.copies[it.0].ended.is_none())?;
+        .filter(|(copy, _)| log.made.is_empty() && log.copies[*copy].ended.is_none())?;
     let is_work =
         |it: &Step| it.kind.request.is_order() || it.kind.request.purpose() == Some(Purpose::Write);
     let has_work = log.steps.iter().any(|it| it.at > since + LONGEST_LEASE / 2 && is_work(it));
-    let awaited = log.observations.statements.blocked().filter(|it| it.0 == copy);
-    let awaited =
-        awaited.map_or("the lock".to_owned(), |it| format!("the answer to `{}`", it.1.name));
-    let (name, length) = (&settings.copies[copy], size_in_words(LONGEST_LEASE));
+    let awaited = log.observations.statements.blocked().filter(|(waiter, _)| *waiter == copy);
+    let awaited = match awaited {
+        Some((_, statement)) => format!("the answer to `{}`", statement.name),
+        None => "the lock".to_owned(),
+    };
+    let name = &settings.copies[copy];
+    let length = size_in_words(LONGEST_LEASE);
     let detail =
         format!("{name} waited for {awaited}, and no copy got on with its work for {length}");
-    (log.span.closed >= since + LONGEST_LEASE && !has_work)
-        .then_some((since + LONGEST_LEASE, detail))
+    let at = since + LONGEST_LEASE;
+    (log.span.closed >= at && !has_work).then_some(Stuck { at, detail })
 }
 
 /// Returns the locks that have stayed although no fault kept their copy from its release.
 pub fn forgotten_locks(log: &Log) -> impl Iterator<Item = &Leftover> {
     log.lock.leftovers.iter().filter(|left| {
         let until = left.until.unwrap_or(log.span.closed);
-        let is_hindered = log.run.faults.iter().any(|it| {
-            let Some(began) = it.began_at.filter(|at| *at <= until) else { return false };
-            match (it.fault.kind(), it.fault.length) {
+        let is_hindered = log.run.faults.iter().any(|record| {
+            let Some(began) = record.began_at.filter(|at| *at <= until) else { return false };
+            match (record.fault.kind(), record.fault.length) {
                 (FaultKind::HoldMessage | FaultKind::ClockJump, _) => false,
                 (FaultKind::Pause, Some(length)) => began + length > left.since,
                 (FaultKind::DropConnection, _) => began >= left.granted,

@@ -1,4 +1,10 @@
 //! Finds two holders and lost data.
+//!
+//! For example, copy 2 prints `fencepost: acquired` while copy 1 still holds the lock. Those are
+//! two holders. Data is lost if the shop oversells, or if `--verify` fails.
+//!
+//! Holds that are inferred from requests are too rough to show a stale write.
+//! They show two holders only in the case of [`has_lasting_harm`].
 
 use fencepost_world::history::RecordId;
 use fencepost_world::judge::ViolationKind::{
@@ -12,15 +18,30 @@ use crate::log::Log;
 /// The violation of a run after which `--verify` fails.
 pub const VERIFY: ViolationKind = ViolationKind::Own("verify");
 
-/// Returns why the holds are inferred.
-pub const fn why_no_holds(log: &Log) -> &'static str {
-    match log.is_silent() {
-        true => "no copy printed `fencepost: acquired`",
-        false => "the copies take more than one lock",
+/// Why a run does not take its holds from the lines of the copies.
+#[derive(Clone, Copy)]
+pub enum NoHolds {
+    NoLines,
+    ManyLocks,
+}
+
+impl NoHolds {
+    pub const fn in_words(self) -> &'static str {
+        match self {
+            Self::NoLines => "no copy printed `fencepost: acquired`",
+            Self::ManyLocks => "the copies take more than one lock",
+        }
     }
 }
 
-/// `judged` is the verdict on the notes of the run. Some notes of a copy are inferred from its requests.
+/// Returns the reason for a run whose holds are inferred or unknown. If the copies have printed
+/// lines, it assumes that these were ignored because they belong to several locks.
+pub const fn why_no_holds(log: &Log) -> NoHolds {
+    if log.is_silent() { NoHolds::NoLines } else { NoHolds::ManyLocks }
+}
+
+/// `judged` is the verdict on the notes of the run.
+/// Some notes of a copy are inferred from its requests.
 pub fn check(log: &Log, judged: &Verdict) -> CheckerResult {
     let shop = &log.observations.shop;
     let open: &[_] = match log.plan.reading.infers_holds || log.lacks_holds() {
@@ -35,15 +56,17 @@ pub fn check(log: &Log, judged: &Verdict) -> CheckerResult {
     let violations = violations.filter(|it| it.kind != StaleWrite || has_writes).cloned();
     let unjudged = judged.unjudged.iter().filter(|it| is_own(it.kind)).cloned();
     let unused = (!shop.is_used).then_some((Oversell, "the shop was never used"));
-    let reasons = open.iter().map(|kind| (*kind, why_no_holds(log))).chain(unused);
+    let reasons = open.iter().map(|kind| (*kind, why_no_holds(log).in_words())).chain(unused);
+    let unseen = reasons.map(|(kind, reason)| Unjudged::new(kind, reason.to_owned()));
     CheckerResult {
         violations: violations.chain(failed_verify(log)).collect(),
-        unjudged: unjudged.chain(reasons.map(|it| Unjudged::new(it.0, it.1.to_owned()))).collect(),
+        unjudged: unjudged.chain(unseen).collect(),
         warnings: Vec::new(),
     }
 }
 
-/// Whether a copy has lost its lock on a healthy network after its fault, although renewals keep the holds of the others.
+/// Whether a copy has lost its lock on a healthy network after its fault, although renewals keep
+/// the holds of the others.
 /// Without lines, any other hold that expires may be one whose work was over.
 fn has_lasting_harm(log: &Log) -> bool {
     let Some(lease) = log.lock.last.lease().filter(|_| !log.plan.named().is_empty()) else {
@@ -69,10 +92,12 @@ fn has_lasting_harm(log: &Log) -> bool {
 }
 
 fn failed_verify(log: &Log) -> Option<Violation> {
-    let (failed, history) = (log.verification.as_ref().filter(|it| !it.passed)?, &log.run.history);
+    let failed = log.verification.as_ref().filter(|it| !it.passed)?;
+    let history = &log.run.history;
     let record = RecordId(history.records().len().saturating_sub(1) as u32);
     let detail = format!("after the run, the command of `--verify` ended with {}", failed.ended);
-    // The timeline shows it at the last record. The search assigns it to the attempt that began before it.
+    // The timeline shows it at the last record.
+    // The search assigns it to the attempt that began before it.
     let last = history.records().last().map(|it| it.at);
     let at = last
         .filter(|at| log.made.iter().all(|it| it.began < *at) && log.rounds.played.is_empty())

@@ -1,8 +1,13 @@
 //! What the user should know about a run besides its verdict.
+//!
+//! For example, the orders carry a fencing token and the reads do not. The run may pass, but a late
+//! order could still do harm. A warning never changes the level of a run: a doubt does that.
 
 use super::coverage::{deaths, has_trigger};
 use super::evidence::sees_data;
+use super::findings::Stuck;
 use super::progress::{describe, forgotten_locks, lockout};
+use super::safety::{NoHolds, why_no_holds};
 use crate::log::Log;
 use crate::plan::Trigger;
 use crate::settings::Settings;
@@ -18,7 +23,8 @@ const BY_CLOCK: &str = "fencepost does not see your database, so the faults foll
     the write.";
 const MANY_LOCKS: &str = "The copies take more than one lock. So fencepost ignored their lines, and did not judge two holders.";
 
-/// Whether a warning only says how to test more. A failure needs no word on what a pass could have missed.
+/// Whether a warning only says how to test more.
+/// A failure needs no word on what a pass could have missed.
 pub fn is_advice(warning: &str, has_failed: bool) -> bool {
     [ONLY_DATA, NO_LINES].contains(&warning)
         || has_failed && [UNSEEN_DATA, FIVE_POINTS, BY_CLOCK, MANY_LOCKS].contains(&warning)
@@ -43,11 +49,25 @@ pub fn of(settings: &Settings, log: &Log) -> Vec<String> {
     warnings
 }
 
+/// Says that two holders were not judged, and why.
+const fn inferred_holds(settings: &Settings, log: &Log) -> &'static str {
+    match why_no_holds(log) {
+        _ if !settings.has_load => NO_LINES,
+        NoHolds::NoLines => ONLY_DATA,
+        NoHolds::ManyLocks => MANY_LOCKS,
+    }
+}
+
+/// Returns the warnings about what the run could not see or aim at.
 fn blind_spots(settings: &Settings, log: &Log) -> impl Iterator<Item = String> {
-    let (shop, infers_holds) = (&log.observations.shop, log.plan.reading.infers_holds);
+    let shop = &log.observations.shop;
+    let has_own_data = settings.has_verify && !shop.is_used;
     let sees_writes = log.steps.last().is_some_and(|it| it.writes > 0) || log.shows_data();
     let mut named = log.made.iter().filter_map(|it| log.plan.named().get(it.entry));
-    let has_points = settings.has_verify && !shop.is_used && named.any(|it| it.interrupts_work());
+    let has_points = has_own_data && named.any(|it| it.interrupts_work());
+    let is_searched = log.plan.is_of_search() && log.span.time == Time::Virtual;
+    let searches_unseen_data = is_searched && has_own_data && !sees_data(log);
+    let follows_clock = has_trigger(log, Trigger::Time) && !has_trigger(log, Trigger::Look);
     let has_passed = log.verification.as_ref().is_some_and(|it| it.passed);
     let fails_untouched = log.host.untouched.as_ref().is_some_and(|it| !it.passed);
     let fails_alike = log.verification.as_ref().zip(log.host.untouched.as_ref()).is_some_and(
@@ -58,19 +78,8 @@ fn blind_spots(settings: &Settings, log: &Log) -> impl Iterator<Item = String> {
             has_passed && log.host.verify_reads.is_some_and(|it| !it.server && !it.changed_file),
             "`--verify` read no server and no file that the run has changed. So it may pass on any data.",
         ),
-        (infers_holds && settings.has_load && !log.is_silent(), MANY_LOCKS),
-        (infers_holds && settings.has_load && log.is_silent(), ONLY_DATA),
-        (infers_holds && !settings.has_load, NO_LINES),
-        (
-            log.plan.is_of_search()
-                && settings.has_verify
-                && !shop.is_used
-                && log.span.time == Time::Virtual
-                && !sees_data(log)
-                && !sees_writes
-                || has_points && !sees_writes,
-            UNSEEN_DATA,
-        ),
+        (log.plan.reading.infers_holds, inferred_holds(settings, log)),
+        ((searches_unseen_data || has_points) && !sees_writes, UNSEEN_DATA),
         (has_points && sees_writes, FIVE_POINTS),
         (
             shop.has_token_on_order && !shop.has_token_on_read,
@@ -85,15 +94,7 @@ fn blind_spots(settings: &Settings, log: &Log) -> impl Iterator<Item = String> {
             log.host.leaves_data() && !settings.has_setup,
             "Without `--setup`, each run begins with the data that the last one has left.",
         ),
-        (
-            settings.has_verify
-                && !sees_writes
-                && !has_points
-                && has_trigger(log, Trigger::Time)
-                && !has_trigger(log, Trigger::Look)
-                && !shop.is_used,
-            BY_CLOCK,
-        ),
+        (has_own_data && follows_clock && !sees_writes && !has_points, BY_CLOCK),
         (
             fails_alike,
             "`--verify` fails in the same way on untouched data. Check that command, unless it asks for an order.",
@@ -119,7 +120,7 @@ pub fn misuses(settings: &Settings, log: &Log) -> Vec<String> {
         .next()
         .filter(|_| log.plan.rounds().is_none())
         .map(|it| describe(it, settings, log) + ".");
-    let kept = lockout(log, false).map(|(_, detail)| {
+    let kept = lockout(log, false).map(|Stuck { detail, .. }| {
         format!("Under a fault, {detail}. Let the copies rest for longer than the lease to see whether such a lock ends.")
     });
     outside.into_iter().chain(stays).chain(kept).collect()

@@ -1,4 +1,8 @@
-//! Lets spare cores do later tasks ahead of their turn. The results are those of one task after the other.
+//! Lets spare cores do later tasks ahead of their turn.
+//!
+//! The results are the same as if the tasks ran one after the other. For example, one core tries
+//! the pauses while another tries the cuts. If the result of the pauses rules out the cuts, their
+//! task stops and its result is dropped. A run that has begun is not interrupted.
 
 use std::sync::{Mutex, PoisonError};
 
@@ -7,7 +11,8 @@ use crate::log::Log;
 use crate::plan::Plan;
 use crate::settings::Settings;
 
-/// Returns the result of each task. It is `None` if an earlier result `rules_out` the task with that number.
+/// Returns the result of each task.
+/// It is `None` if an earlier result `rules_out` the task with that number.
 pub fn in_order<R: Send>(
     runner: &dyn Runner,
     count: usize,
@@ -19,10 +24,10 @@ pub fn in_order<R: Send>(
     let lock = || early.lock().unwrap_or_else(PoisonError::into_inner);
     runner.share(count, &|runner, number| {
         let is_needless = &|| {
-            lock()[..number]
-                .iter()
-                .flatten()
-                .any(|it| it.as_ref().map_or(true, |it| rules_out(it, number)))
+            lock()[..number].iter().flatten().any(|earlier| match earlier {
+                Ok(result) => rules_out(result, number),
+                Err(_) => true,
+            })
         };
         let result = (!is_needless()).then(|| task(&Ahead { runner, is_needless }, number));
         let result = result.filter(|_| !is_needless());
@@ -31,7 +36,7 @@ pub fn in_order<R: Send>(
     })?;
     let mut all: Vec<Option<R>> = Vec::new();
     for (number, result) in std::mem::take(&mut *lock()).into_iter().enumerate() {
-        // A result that does not count itself may have ended this task.
+        // The result that stopped this task may have been ruled out since. The task then runs here.
         let is_needed = !all.iter().flatten().any(|it| rules_out(it, number));
         all.push(is_needed.then(|| result.unwrap_or_else(|| task(runner, number))).transpose()?);
     }

@@ -1,4 +1,8 @@
 //! The run that a report shows, with what other runs add to it.
+//!
+//! The answer names the cause of a failure. For example, a run has faults at 1 s, 5 s and 9 s, and
+//! oversells at 6 s. The answer names the fault at 5 s. This module goes by the times alone:
+//! `shrink` finds out which faults the failure needs.
 
 use std::sync::Arc;
 
@@ -17,7 +21,8 @@ const MOST_WAITS: usize = 3;
 #[derive(Clone, Debug)]
 pub struct Answer {
     pub run: Arc<Judged>,
-    /// The least fault that breaks the program, and the fault of this run if that is worse. Each has its moment.
+    /// The least fault that breaks the program, and the fault of this run if that is worse.
+    /// Each has its moment.
     pub causes: Vec<String>,
     /// Why no run could have shown every failure.
     pub doubts: Vec<Doubt>,
@@ -45,8 +50,8 @@ impl Answer {
 
 /// Names the last fault before the first of the worst violations.
 fn cause(Judged { log, findings }: &Judged, settings: &Settings) -> Option<String> {
-    let (violations, is_series) =
-        (&findings.verdict.violations, log.plan.series().is_some() || log.plan.rounds().is_some());
+    let violations = &findings.verdict.violations;
+    let is_series = log.plan.series().is_some() || log.plan.rounds().is_some();
     // A search shows a run with accepted violations only because of them.
     let counts = |kind| !settings.accepts(kind) || is_series && !findings.has_failed;
     let failures = violations.iter().filter(|it| counts(it.kind));
@@ -88,8 +93,7 @@ fn waits(Judged { log, findings }: &Judged) -> Option<String> {
         None => format!("copy {} waits for the lock", copy + 1),
     };
     let clauses = Vec::from_iter(log.lock.waits.iter().take(MOST_WAITS).map(clause));
-    (findings.rank() == (true, Level::GetsStuck)
-        && !clauses.is_empty()
-        && log.plan.rounds().is_none())
-    .then(|| format!("At the end, {}.", clauses.join(", and ")))
+    let is_stuck = findings.rank() == (true, Level::GetsStuck);
+    (is_stuck && !clauses.is_empty() && log.plan.rounds().is_none())
+        .then(|| format!("At the end, {}.", clauses.join(", and ")))
 }

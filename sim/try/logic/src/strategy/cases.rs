@@ -1,4 +1,9 @@
 //! Lists the attempts of a case, and those of the sum of the user's limits.
+//!
+//! A case is a fault for which the search seeks no smallest size, such as `holder-killed`. It has
+//! rows in the table of faults, and a row can have several sizes. For example, an outage with two
+//! lengths meets the grant with both, and most other moments with only one. So the list can miss a
+//! failure that needs the other length at such a moment.
 
 use std::time::Duration;
 
@@ -13,8 +18,8 @@ use super::relevance::moments_of;
 use super::sizes::everywhere;
 use crate::plan::{Arrival, Attempt, Baseline, SLOWER_WAY};
 
-/// A fault of a copy meets every moment. An outage takes long and has many rows and sizes. Each of them meets the central
-/// moments, and they take turns at the others.
+/// A fault of a copy meets every moment. An outage takes long and has many rows and sizes. Each of
+/// them meets the central moments, and they take turns at the others.
 pub fn attempts(rows: &[Row], limits: &Limits, baseline: &Baseline) -> Vec<Attempt> {
     if rows.iter().any(|it| it.name == SERVER_DOWN.name) {
         return with_server_down(rows, limits, baseline);
@@ -31,20 +36,9 @@ pub fn attempts(rows: &[Row], limits: &Limits, baseline: &Baseline) -> Vec<Attem
                 attempt.slow.pause =
                     size.unwrap_or_default().min(limits.sizes.pause.unwrap_or(Duration::MAX));
             }
-            // The session of a killed rival would keep the lock from the new one.
-            if moment.is_central() && attempt.hits_servers() && !baseline.facts.has_sessions {
-                let later = row.needs.contains(&Need::Successor).then_some(Arrival::Halfway);
-                let arrivals = [Arrival::WhenBack].into_iter().chain(later);
-                all.extend(arrivals.map(|it| Attempt { new_rival: Some(it), ..attempt.clone() }));
-            }
-            if moment.is_central()
-                && (row.act, row.target) == (Act::PowerLoss, Target::Quorum)
-                && baseline.facts.has_sessions
-                && baseline.facts.has(Need::Successor)
-            {
-                // The request of a rival would show that follower that its leader is gone.
-                let new_rival = (moment.kind.phase == Phase::Start).then_some(Arrival::AtRisk);
-                all.push(Attempt { spares_own_server: true, new_rival, ..attempt.clone() });
+            if moment.is_central() {
+                all.extend(with_new_rival(&attempt, baseline));
+                all.extend(sparing_own_server(&attempt, baseline));
             }
             if moment.is_central() || place % variants.len() == turn {
                 all.push(attempt);
@@ -58,7 +52,8 @@ pub fn attempts(rows: &[Row], limits: &Limits, baseline: &Baseline) -> Vec<Attem
             all.extend(moments.map(|it| Attempt::new(row, Some(race.start), it)));
         }
     }
-    // A database frees a lock as soon as its connection ends. That end can overtake a write to another server.
+    // A database frees a lock as soon as its connection ends.
+    // That end can overtake a write to another server.
     if rows.contains(&HOLDER_KILLED) && baseline.locks_on_real_server() {
         let row =
             Row { name: HOLDER_KILLED.name, in_words: HOLDER_KILLED.in_words, ..KILLED_LATE_WRITE };
@@ -67,8 +62,35 @@ pub fn attempts(rows: &[Row], limits: &Limits, baseline: &Baseline) -> Vec<Attem
     all
 }
 
-/// Each of these attempts takes a run, and all later requests meet its dead server. So the rows share only the grant, and
-/// take turns at the other moments. A rival that starts anew stands for the requests that open a connection.
+/// Returns an outage again, with a rival that starts anew.
+fn with_new_rival(attempt: &Attempt, baseline: &Baseline) -> Vec<Attempt> {
+    // The session of a killed rival would keep the lock from the new one.
+    if !attempt.hits_servers() || baseline.facts.has_sessions {
+        return Vec::new();
+    }
+    let halfway = attempt.row.needs.contains(&Need::Successor).then_some(Arrival::Halfway);
+    let arrivals = [Arrival::WhenBack].into_iter().chain(halfway);
+    arrivals.map(|it| Attempt { new_rival: Some(it), ..attempt.clone() }).collect()
+}
+
+/// Returns the power loss of a quorum again. This time, the follower that the copy uses stays up.
+fn sparing_own_server(attempt: &Attempt, baseline: &Baseline) -> Option<Attempt> {
+    let Attempt { row, moment, .. } = attempt;
+    let loses_quorum = row.act == Act::PowerLoss && row.target == Target::Quorum;
+    let has_sessions_at_followers =
+        baseline.facts.has_sessions && baseline.facts.has(Need::Successor);
+    // The request of a rival would show that follower that its leader is gone.
+    let new_rival = (moment.kind.phase == Phase::Start).then_some(Arrival::AtRisk);
+    (loses_quorum && has_sessions_at_followers).then(|| Attempt {
+        spares_own_server: true,
+        new_rival,
+        ..attempt.clone()
+    })
+}
+
+/// Each of these attempts takes a run, and all later requests meet its dead server.
+/// So the rows share only the grant, and take turns at the other moments.
+/// A rival that starts anew stands for the requests that open a connection.
 fn with_server_down(rows: &[Row], limits: &Limits, baseline: &Baseline) -> Vec<Attempt> {
     let mut all = Vec::new();
     for (turn, row) in rows.iter().enumerate() {
@@ -88,8 +110,8 @@ fn with_server_down(rows: &[Row], limits: &Limits, baseline: &Baseline) -> Vec<A
     all
 }
 
-/// Returns each size of a case at the answer that names a copy's node on ZooKeeper. A copy that misses it can leave that
-/// node behind, but only some outages leave it its session.
+/// Returns each size of a case at the answer that names a copy's node on ZooKeeper.
+/// A copy that misses it can leave that node behind, but only some outages leave it its session.
 pub fn at_new_node(rows: &[Row], limits: &Limits, baseline: &Baseline) -> Vec<Attempt> {
     let mut all = Vec::new();
     for row in rows.iter().filter(|_| baseline.facts.leader_event.is_some()) {
@@ -117,8 +139,8 @@ fn sizes(row: &Row, limits: &Limits, baseline: &Baseline) -> Vec<Option<Duration
     sizes.filter(|size| !size.is_zero()).map(Some).collect()
 }
 
-/// Returns the attempts in which the faults with a limit come together: a pause or a cut first, and the others at the write.
-/// None is larger than `most`.
+/// Returns the attempts in which the faults with a limit come together: a pause or a cut first, and
+/// the others at the write. None is larger than `most`.
 pub fn sums(limits: &Limits, most: Duration, baseline: &Baseline) -> Vec<Attempt> {
     let sizes = limits.sizes;
     let all = [sizes.pause, sizes.cut, sizes.clock, sizes.late_write]
@@ -133,27 +155,29 @@ pub fn sums(limits: &Limits, most: Duration, baseline: &Baseline) -> Vec<Attempt
         paused.map(|it| Attempt { cut, slow: Sum { pause: Duration::ZERO, ..slow }, ..it });
     let cut_off = everywhere(&[CUT], cut, baseline).into_iter().filter(|_| !cut.is_zero());
     // Delays add up to the same at any statement.
-    let is_new = |it: &Attempt| {
-        it.moment
-            .kind
-            .request
-            .purpose()
-            .is_none_or(|it| matches!(it, Purpose::Lock | Purpose::Renewal | Purpose::Unknown))
-            || it.moment.is_before_write()
+    let is_new = |Attempt { moment, .. }: &Attempt| {
+        let may_be_of_lock = matches!(
+            moment.kind.request.purpose(),
+            None | Some(Purpose::Lock | Purpose::Renewal | Purpose::Unknown)
+        );
+        may_be_of_lock || moment.is_before_write()
     };
     paused.chain(cut_off.map(|it| Attempt { slow, ..it })).filter(is_new).collect()
 }
 
-/// Returns the attempts of a case again, with a holder that is as slow as the limits allow. A lock that is lost does harm
-/// only if the holder has not finished by then.
+/// Returns the attempts of a case again, with a holder that is as slow as the limits allow.
+/// A lock that is lost does harm only if the holder has not finished by then.
 pub fn with_slow_holder(rows: &[Row], limits: &Limits, baseline: &Baseline) -> Vec<Attempt> {
     let [pause, late] =
         [limits.sizes.pause, limits.sizes.late_write].map(Option::unwrap_or_default);
     let slow = Sum { pause, late, ..Sum::default() };
-    let is_worth = |it: &Attempt| match it.row.act {
+    let is_worth = |attempt: &Attempt| match attempt.row.act {
         Act::Reset => true,
         Act::LateWrite => false,
-        _ => it.moment.is_central() || it.kills_copy() && it.moment.kind.request.is_order(),
+        _ => {
+            let kills_at_order = attempt.kills_copy() && attempt.moment.kind.request.is_order();
+            attempt.moment.is_central() || kills_at_order
+        }
     };
     let all = attempts(rows, limits, baseline)
         .into_iter()

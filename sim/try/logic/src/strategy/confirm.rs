@@ -1,6 +1,13 @@
-//! Finds the requests that have lost data. The data has to be right before them, and wrong after them.
+//! Finds the requests that have lost data, or have left a lock stuck.
+//!
+//! `--verify` judges only the end of a run. So this module replays the beginning of the run if
+//! several pairs of requests are suspects. For example, two copies both read a stock of 10 and
+//! write 9. That pair is the cause if `--verify` passes before it and fails after it.
+//!
+//! A replay needs virtual time, and the same data at the start of each run.
 
 use fencepost_world::SimTime;
+use fencepost_world::judge::Verdict;
 use fencepost_world::judge::ViolationKind::{LongWait, Oversell, StuckLock};
 
 use super::runner::{Judged, Runner, run_unless_stopped};
@@ -17,7 +24,8 @@ pub fn collision(
     Judged { log, findings }: &Judged,
     may_replay: bool,
 ) -> Option<Collision> {
-    let (settings, mut suspects) = (runner.settings(), pairs(log));
+    let settings = runner.settings();
+    let mut suspects = pairs(log);
     // The shop has judged each order already.
     if let Some(oversell) = findings.verdict.first(Oversell) {
         let pair =
@@ -27,16 +35,7 @@ pub fn collision(
             .or_else(|| Collision::of_repeated_write(settings, log));
     }
     if findings.verdict.first(VERIFY).is_none() {
-        let stuck = findings
-            .verdict
-            .first(StuckLock)
-            .or(findings.verdict.first(LongWait).filter(|_| log.lock.last.is_held()))?;
-        // In an outage, no job has left the lock.
-        let is_of_servers = log.made.iter().any(|it| it.attempt.hits_servers());
-        let until = if stuck.kind == StuckLock { stuck.at } else { log.span.closed };
-        return Collision::of_stuck_lock(until, settings, log).filter(|it| {
-            !is_of_servers && (stuck.kind == StuckLock || it.mistake == Some(Mistake::NoTimeout))
-        });
+        return stuck_lock(&findings.verdict, settings, log);
     }
     suspects.retain(|it| !it.second.write.is_of_shop);
     if !log.rounds.played.is_empty() || !may_replay {
@@ -51,9 +50,28 @@ pub fn collision(
         return None;
     }
     runner.announce("`--verify` has failed; looking for the two jobs");
-    let (replays, mut all) = (Replays { runner, log }, commits(log));
-    all.dedup_by_key(|it| it.1.done);
-    let times = Vec::from_iter(all.iter().filter_map(|it| it.1.done));
+    by_replays(runner, &suspects, log)
+}
+
+/// Finds the job that has left a lock behind.
+fn stuck_lock(verdict: &Verdict, settings: &Settings, log: &Log) -> Option<Collision> {
+    let long_wait = verdict.first(LongWait).filter(|_| log.lock.last.is_held());
+    let violation = verdict.first(StuckLock).or(long_wait)?;
+    let is_stuck = violation.kind == StuckLock;
+    // In an outage, no job has left the lock.
+    let has_outage = log.made.iter().any(|it| it.attempt.hits_servers());
+    let until = if is_stuck { violation.at } else { log.span.closed };
+    Collision::of_stuck_lock(until, settings, log)
+        .filter(|it| !has_outage && (is_stuck || it.mistake == Some(Mistake::NoTimeout)))
+}
+
+/// Finds the first suspect after which the data is wrong. The last resort is the first such commit.
+fn by_replays(runner: &dyn Runner, suspects: &[Pair<'_>], log: &Log) -> Option<Collision> {
+    let settings = runner.settings();
+    let replays = Replays { runner, log };
+    let mut all = commits(log);
+    all.dedup_by_key(|(_, commit)| commit.done);
+    let times = Vec::from_iter(all.iter().filter_map(|(_, commit)| commit.done));
     if let Some((place, _)) = replays.first_wrong(&Vec::from_iter(suspects.iter().map(Pair::ends)))
     {
         let first = suspects[place];
@@ -72,15 +90,18 @@ pub fn collision(
         return None;
     }
     // A command that asks for all orders fails on each beginning of the run.
-    if all.is_empty() || !replays.is_right_before(all[0].0.sent) {
+    let (first_write, _) = all.first()?;
+    if !replays.is_right_before(first_write.sent) {
         return None;
     }
     replays.first_wrong(&times).and_then(|(place, log)| Collision::of_commits(times[place], &log))
 }
 
-/// Returns the first pair that has overwritten or doubled what `--verify` reads, if all such pairs have the same write.
+/// Returns the first pair that has overwritten or doubled what `--verify` reads, if all such pairs
+/// have the same write.
 fn only_suspect<'l>(suspects: &[Pair<'l>], log: &Log) -> Option<Pair<'l>> {
-    let is_read = |column: &(String, _)| log.host.verify_words.contains(&column.0.to_lowercase());
+    let is_read =
+        |(column, _): &(String, _)| log.host.verify_words.contains(&column.to_lowercase());
     let is_verified = |Pair { second, .. }: &&Pair<'_>| {
         let is_whole = second.access.is_insert || !second.write.request.statement.is_sql();
         log.is_verified(second.write) && (is_whole || second.access.columns.iter().any(is_read))
@@ -99,13 +120,13 @@ fn without_replay(suspects: &[Pair<'_>], settings: &Settings, log: &Log) -> Opti
         all.min_by_key(|it| it.rank()).map(|it| Collision::of_pair(*it, settings, log))
     };
     best(&mut suspects.iter().filter(|it| from <= it.ends() && it.begins() <= until))
-.or_else(|| Collision::of_repeated_write(settings, log))
-.or_else(|| Collision::of_unchecked_write(from, log))
-.or_else(|| Collision::of_half_job(played?, settings, log))
-.or_else(|| Collision::of_half_order(settings, log))
-// A round can also bring two workers into step, so that they race later.
-.or_else(|| best(&mut suspects.iter()))
-.or_else(|| Collision::of_round(played?, settings, log))
+        .or_else(|| Collision::of_repeated_write(settings, log))
+        .or_else(|| Collision::of_unchecked_write(from, log))
+        .or_else(|| Collision::of_half_job(played?, settings, log))
+        .or_else(|| Collision::of_half_order(settings, log))
+        // A round can also bring two workers into step, so that they race later.
+        .or_else(|| best(&mut suspects.iter()))
+        .or_else(|| Collision::of_round(played?, settings, log))
 }
 
 /// Repeats the beginning of a run.
@@ -114,32 +135,42 @@ struct Replays<'r> {
     log: &'r Log,
 }
 
+struct Replay {
+    /// The result of `--verify`.
+    has_passed: bool,
+    log: Log,
+}
+
 impl Replays<'_> {
-    /// Returns a run in which no further work begins after this time, and whether `--verify` passes it.
+    /// Returns a run in which no further work begins after this time.
     /// An error only leaves the failure without its requests.
-    fn passes(&self, at: SimTime) -> Option<(bool, Log)> {
+    fn until(&self, at: SimTime) -> Option<Replay> {
         let plan = Plan { ends_at: Some(at), ..self.log.plan.clone() };
         let log = run_unless_stopped(self.runner, &plan).ok()??.log;
-        Some((log.verification.as_ref()?.passed, log))
+        Some(Replay { has_passed: log.verification.as_ref()?.passed, log })
     }
 
     fn is_right_before(&self, at: SimTime) -> bool {
-        self.passes(SimTime::after(at.elapsed().saturating_sub(2 * TICK))).is_some_and(|it| it.0)
+        let before = SimTime::after(at.elapsed().saturating_sub(2 * TICK));
+        self.until(before).is_some_and(|it| it.has_passed)
     }
 
-    /// Returns the place of the first of these times after which the data is wrong, with its run. Mostly it is the first or the last.
+    /// Returns the place of the first of these times after which the data is wrong, with its run.
+    /// Mostly it is the first or the last.
     fn first_wrong(&self, times: &[SimTime]) -> Option<(usize, Log)> {
-        let (mut low, mut high, mut found) = (0, times.len(), None);
+        let (mut low, mut high) = (0, times.len());
+        let mut found = None;
         let mut ends = [0, times.len().saturating_sub(1)].into_iter();
         while low < high {
             let middle = ends.next().unwrap_or(usize::midpoint(low, high)).clamp(low, high - 1);
-            let (first, after) = (
-                times.partition_point(|it| *it < times[middle]),
-                times.partition_point(|it| *it <= times[middle]),
-            );
-            match self.passes(times[middle])? {
-                (true, _) => low = after,
-                (false, log) => (high, found) = (first, Some((first, log))),
+            let time = times[middle];
+            let replay = self.until(time)?;
+            // One replay stands for all places with this time.
+            if replay.has_passed {
+                low = times.partition_point(|it| *it <= time);
+            } else {
+                high = times.partition_point(|it| *it < time);
+                found = Some((high, replay.log));
             }
         }
         found

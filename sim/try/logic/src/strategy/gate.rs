@@ -1,7 +1,12 @@
-//! Divides the faults of a search between the rounds and the attempts that follow the holds of one lock.
+//! Divides the faults of a search between the rounds and the attempts that follow the holds of one
+//! lock.
 //!
-//! Rounds make the faults of a copy, if the traffic shows the data. The attempts make the outages, and all faults of a
-//! program that sells at the shop or keeps its data in files.
+//! Rounds make the faults of a copy, if the traffic shows the data. The attempts make the outages,
+//! and all faults of a program that sells at the shop or keeps its data in files.
+//!
+//! For example, a service locks in Redis and keeps its stock in PostgreSQL.
+//! Rounds pause and kill its copies, and attempts restart its servers.
+//! No round is played if the first run has a failure or a doubt.
 
 use std::sync::Arc;
 
@@ -39,7 +44,8 @@ pub fn play_rounds(
     cases: &[&str],
     named: &[Named],
 ) -> Result<AfterRounds, RunError> {
-    let (log, rows) = (&first.log, limits.rows(&first.log.lock.facts));
+    let log = &first.log;
+    let rows = limits.rows(&log.lock.facts);
     let by_name = Wanted {
         rows: table::ONLY_BY_NAME
             .into_iter()
@@ -58,9 +64,10 @@ pub fn play_rounds(
         needs_races: false,
     };
     let has_faults = rows.iter().any(Wanted::can_have) || !Wanted::of_named(named).rows.is_empty();
-    let is_wanted = has_faults && (log.shows_data() || log.plan.reading.infers_jobs)
-        || !by_name.rows.is_empty();
-    let survey = match is_wanted && !first.findings.has_failed && first.findings.doubts.is_empty() {
+    let may_show_jobs = || log.shows_data() || log.plan.reading.infers_jobs;
+    let is_wanted = has_faults && may_show_jobs() || !by_name.rows.is_empty();
+    let has_passed = !first.findings.has_failed && first.findings.doubts.is_empty();
+    let survey = match is_wanted && has_passed {
         true => {
             Player::survey(runner, &log.plan, Some(log), limits.sizes.pause.unwrap_or(EVERYDAY))?
         }
@@ -77,24 +84,23 @@ pub fn play_rounds(
                 after.left = left(&rows, limits, first).filter(|_| !has_failed);
                 after.needs_races =
                     player.has_hidden_work() && !has_failed && rows.contains(&table::LATE_WRITE);
-                (after.is_complete, after.obstacle) = (true, player.obstacle());
+                after.is_complete = true;
+                after.obstacle = player.obstacle();
             } else if log.plan.reading.infers_jobs || log.lacks_holds() {
                 probe_cases(&mut player, &rows, limits)?;
             }
             if !player.results().any(FaultResult::has_lost_data) {
                 player.play(&by_name)?;
             }
-            (after.parts, after.runs) = (player.parts, player.runs);
+            after.parts = player.parts;
+            after.runs = player.runs;
         }
     }
     // The first run has left the holds and their doubts to the rounds.
-    let needs_holds =
-        !after.is_complete || log.lacks_holds() && (after.left.is_some() || after.needs_races);
-    if log.is_of_rounds()
-        && needs_holds
-        && !after.first.findings.has_failed
-        && first.findings.doubts.is_empty()
-    {
+    let has_attempts = after.left.is_some() || after.needs_races;
+    let needs_holds = !after.is_complete || log.lacks_holds() && has_attempts;
+    let goes_on = !after.first.findings.has_failed && first.findings.doubts.is_empty();
+    if log.is_of_rounds() && needs_holds && goes_on {
         let plan = Plan { is_for_rounds: false, ..log.plan.with(Faults::None) };
         after.first = run_unless_stopped(runner, &plan)?.map_or(after.first, Arc::new);
         after.runs += 1;
@@ -102,6 +108,7 @@ pub fn play_rounds(
     Ok(after)
 }
 
+/// Plays the short faults. Unless these lose data, the outages and the long or named faults follow.
 fn play_groups(
     player: &mut Player<'_>,
     rows: &[Row],
@@ -128,12 +135,11 @@ fn is_long(row: &Row, limits: &Limits) -> bool {
     table::has_margin(row) && limits.of(row.name).is_none_or(|it| it > EVERYDAY)
 }
 
-/// The attempts count the orders of all items together, so they would miss one item that is stuck. This adds the failures of the probes.
+/// The attempts count the orders of all items together, so they would miss one item that is stuck.
+/// This adds the failures of the probes.
 pub fn probe_cases(player: &mut Player<'_>, rows: &[Row], limits: &Limits) -> Result<(), RunError> {
-    for row in rows
-        .iter()
-        .filter(|it| Wanted::can_have(it) && !table::has_margin(it) && it.then.is_empty())
-    {
+    let is_simple_case = |row: &Row| !table::has_margin(row) && row.then.is_empty();
+    for row in rows.iter().filter(|it| Wanted::can_have(it) && is_simple_case(it)) {
         player.play(&Wanted {
             sum: Default::default(),
             ..Wanted::within([*row].into_iter(), limits, Some(EVERYDAY))
@@ -143,16 +149,16 @@ pub fn probe_cases(player: &mut Player<'_>, rows: &[Row], limits: &Limits) -> Re
     Ok(())
 }
 
-/// A long cut and a large clock step do their harm at the timers of a lease. Only the holds show these.
+/// A long cut and a large clock step do their harm at the timers of a lease.
+/// Only the holds show these.
 fn left(rows: &[Row], limits: &Limits, first: &Judged) -> Option<Limits> {
     let has_holds = first.log.has_grants()
         && !first.log.plan.reading.infers_jobs
         && first.log.lock.keys.len() <= 1;
     let needs_holds = |row: &Row| {
-        !Wanted::can_have(row)
-            || has_holds
-                && [CUT.name, SERVER_AHEAD.name].contains(&row.name)
-                && is_long(row, limits)
+        let depends_on_timers =
+            [CUT.name, SERVER_AHEAD.name].contains(&row.name) && is_long(row, limits);
+        !Wanted::can_have(row) || has_holds && depends_on_timers
     };
     let mut left = limits.clone();
     left.never.extend(rows.iter().filter(|it| !needs_holds(it)).map(|it| it.name));

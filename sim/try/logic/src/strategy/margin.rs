@@ -1,4 +1,8 @@
-//! Tries the sizes of a fault that has a margin.
+//! Finds a margin: the smallest size of a fault that breaks the program.
+//!
+//! For example, a lock survives a pause of 1 s at all moments, and one of 4 s gives two holders.
+//! `--margins` then bisects at the moment that has failed, and tries a slightly smaller pause at
+//! all moments. The search can miss a harmful size between two sizes that have passed.
 
 use std::time::Duration;
 
@@ -19,13 +23,18 @@ use crate::plan::{Attempt, Baseline, Until};
 /// The search goes below a margin at so many moments, one after the other.
 const MOST_DESCENTS: usize = 3;
 
-/// Returns the largest size, and all sizes from the smallest on.
-fn sizes(
-    rows: &[Row],
-    limit: Option<Duration>,
-    is_whole: bool,
-    baseline: &Baseline,
-) -> (Duration, Vec<Duration>) {
+/// A bisection covers one moment.
+/// The others then meet a size that is smaller by one part in so many.
+const STEP_DOWN_PARTS: u32 = 20;
+
+/// The sizes that a search goes up through.
+struct Ascent {
+    most: Duration,
+    /// The smallest one comes first.
+    sizes: Vec<Duration>,
+}
+
+fn ascent(rows: &[Row], limit: Option<Duration>, is_whole: bool, baseline: &Baseline) -> Ascent {
     let most = match limit {
         Some(limit) if !is_whole => limit,
         _ => reach(&rows[0], baseline).max(limit.unwrap_or_default()),
@@ -35,7 +44,7 @@ fn sizes(
     sizes.retain(|size| !size.is_zero());
     sizes.sort();
     sizes.dedup();
-    (most, sizes)
+    Ascent { most, sizes }
 }
 
 /// Returns each size at all moments.
@@ -45,14 +54,14 @@ pub fn planned(
     is_whole: bool,
     baseline: &Baseline,
 ) -> Vec<Attempt> {
-    let sizes = sizes(rows, limit, is_whole, baseline).1.into_iter();
+    let sizes = ascent(rows, limit, is_whole, baseline).sizes.into_iter();
     sizes.flat_map(|size| everywhere(rows, size, baseline)).collect()
 }
 
 /// Goes up through the sizes, each at all moments. For a whole answer, it then finds the margins.
 pub fn search(runs: &mut Runs<'_>, rows: &[Row], limit: Option<Duration>) -> Result<(), RunError> {
     let baseline = &**runs.baseline;
-    let (most, sizes) = sizes(rows, limit, runs.is_whole, baseline);
+    let Ascent { most, sizes } = ascent(rows, limit, runs.is_whole, baseline);
     for &size in &sizes {
         let lost = runs.part.least(Goal::LostData).map(|it| it.size);
         let has_failed = !runs.is_whole
@@ -66,9 +75,9 @@ pub fn search(runs: &mut Runs<'_>, rows: &[Row], limit: Option<Duration>) -> Res
         if has_only_overlaps && baseline.has_unfenced_order {
             runs.make(at_other_renewals(rows, size, baseline))?;
         }
-        if size == EVERYDAY.min(most)
-            && (most > EVERYDAY || runs.part.least(Goal::TwoHolders).is_some())
-        {
+        let is_largest_everyday = size == EVERYDAY.min(most);
+        let has_two_holders = runs.part.least(Goal::TwoHolders).is_some();
+        if is_largest_everyday && (most > EVERYDAY || has_two_holders) {
             let unseen =
                 (limit.is_none() && baseline.expiry == Expiry::Unknown).then_some(LONGEST_LEASE);
             runs.make(until_rival(&rows[0], unseen.unwrap_or(most), baseline))?;
@@ -99,14 +108,15 @@ fn descend(runs: &mut Runs<'_>, rows: &[Row], goal: Goal) -> Result<(), RunError
     };
     let mut bisected = Vec::new();
     loop {
-        // A moment that fails only in some holds can pass in a run of its own. Another one then has its turn.
+        // A moment that fails only in some holds can pass in a run of its own.
+        // Another one then has its turn.
         let failed = runs.part.tried.iter().filter(|it| it.shows(goal));
         let least = failed.min_by_key(|it| (it.size, bisected.contains(&it.attempt.moment)));
         let Some(FaultResult { attempt, size, .. }) = least.cloned() else { return Ok(()) };
-        let two = runs.part.least(Goal::TwoHolders).map(|it| it.size);
-        if goal == Goal::LostData
-            && two.is_some_and(|two| two.abs_diff(size) <= 2 * tolerance(size))
-        {
+        let two_holders = runs.part.least(Goal::TwoHolders);
+        let are_margins_alike =
+            two_holders.is_some_and(|it| it.size.abs_diff(size) <= 2 * tolerance(size));
+        if goal == Goal::LostData && are_margins_alike {
             return Ok(());
         }
         // The margin still falls, so the failure needs the attempts before it.
@@ -123,7 +133,7 @@ fn descend(runs: &mut Runs<'_>, rows: &[Row], goal: Goal) -> Result<(), RunError
             vec![Attempt { new_rival: attempt.new_rival, stall: attempt.stall, ..smaller }]
         })?;
         let least = runs.part.least(goal).map_or(size, |it| it.size);
-        let below = Duration::from_millis(millis(least - least / 20));
+        let below = Duration::from_millis(millis(least - least / STEP_DOWN_PARTS));
         if below > tolerance(below) {
             runs.make(at_all_moments(below))?;
         }
@@ -150,7 +160,8 @@ fn bisect(
 ) -> Result<(), RunError> {
     let mut failure = Ok(());
     narrow(survived, broke, |size| {
-        let (size, before) = (Duration::from_millis(millis(size)), runs.part.tried.len());
+        let size = Duration::from_millis(millis(size));
+        let before = runs.part.tried.len();
         if failure.is_ok() && !size.is_zero() {
             failure = runs.make(attempts(size));
         }

@@ -1,4 +1,9 @@
-//! Answers for a real program as `check` does for a library: the smallest faults that break it, and the cases.
+//! Answers for a real program as `check` does for a library: the smallest faults that break it, and
+//! the cases.
+//!
+//! For example, a program has a lease of 2 s and works for 0.3 s. Its margin for a pause is about
+//! 1.7 s. Computing takes no virtual time, so the margins leave it out. No fault is tried if the
+//! program fails without one.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -19,7 +24,8 @@ use crate::checkers::Doubt;
 use crate::plan::Plan;
 use crate::time::seconds;
 
-/// A real job mostly takes longer than this. Several cases do harm only to a hold that outlasts them.
+/// A real job mostly takes longer than this.
+/// Several cases do harm only to a hold that outlasts them.
 const SHORT_HOLD: Duration = Duration::from_millis(100);
 
 pub struct Margins {
@@ -30,7 +36,8 @@ pub struct Margins {
     pub cases: Vec<CaseResult>,
     /// The violations within the user's limits.
     pub kinds: BTreeSet<ViolationKind>,
-    /// The worst fault within the limits and its moment, and the plan that repeats the worst failure.
+    /// The worst fault within the limits and its moment, and the plan that repeats the worst
+    /// failure.
     pub sentence: Option<String>,
     pub plan: Option<Arc<Plan>>,
     pub doubts: Vec<Doubt>,
@@ -57,7 +64,8 @@ pub struct CaseResult {
     pub blocked: (Duration, bool),
 }
 
-/// `first` is a run without faults, in virtual time. If `only` has names, the other margins and cases are not tried.
+/// `first` is a run without faults, in virtual time.
+/// If `only` has names, the other margins and cases are not tried.
 pub fn margins(
     runner: &dyn Runner,
     first: &Judged,
@@ -100,7 +108,8 @@ pub fn margins(
 }
 
 fn no_fault(search: &Search<'_>) -> CaseResult {
-    let (verdict, obstacle) = (&search.first.findings.verdict, search.obstacle.as_ref());
+    let verdict = &search.first.findings.verdict;
+    let obstacle = search.obstacle.as_ref();
     let level = Level::of(verdict.kinds());
     let (level, cause) = match verdict.violations.iter().find(|it| Level::of([it.kind]) == level) {
         Some(violation) => (level, Some(violation.detail.clone())),
@@ -120,7 +129,8 @@ fn margin(search: &Search<'_>, name: &'static str) -> MarginResult {
         let kinds = search.first.findings.verdict.kinds();
         let at_once =
             |goal: Goal| kinds.iter().any(|it| goal.is_shown_by(*it)).then_some(Duration::ZERO);
-        let (two_holders, lost_data) = (at_once(Goal::TwoHolders), at_once(Goal::LostData));
+        let two_holders = at_once(Goal::TwoHolders);
+        let lost_data = at_once(Goal::LostData);
         let level = if lost_data.is_some() { Level::LosesData } else { Level::NotJudged };
         return MarginResult { name, level, two_holders, lost_data, judged_up_to: Duration::ZERO };
     };
@@ -132,8 +142,9 @@ fn margin(search: &Search<'_>, name: &'static str) -> MarginResult {
     let reach = doubted.map(|it| it.size).min().map_or(Some(part.reach), below);
     let has_loss =
         search.parts.iter().any(|it| !it.reach.is_zero() && it.least(Goal::LostData).is_some());
-    let is_open = two_holders.is_some() && lost_data.is_none() && has_loss
-        || search.first.log.plan.reading.infers_holds && lost_data.is_some();
+    let may_have_missed_loss = two_holders.is_some() && lost_data.is_none() && has_loss;
+    let may_have_missed_overlap = search.first.log.plan.reading.infers_holds && lost_data.is_some();
+    let is_open = may_have_missed_loss || may_have_missed_overlap;
     MarginResult {
         name,
         level: search.within_of(part).map(FaultResult::level).max().unwrap_or(Level::Holds),
@@ -157,7 +168,8 @@ fn case(part: &CaseResults) -> Option<CaseResult> {
 }
 
 fn length_of_work(search: &Search<'_>) -> Option<String> {
-    let (hold, computed) = (search.baseline.hold, search.first.log.observations.computed);
+    let hold = search.baseline.hold;
+    let computed = search.first.log.observations.computed;
     if search.parts.is_empty() {
         None
     } else if hold < SHORT_HOLD {
@@ -165,7 +177,12 @@ fn length_of_work(search: &Search<'_>) -> Option<String> {
             "A copy keeps the lock for only {}, and computing takes no virtual time. The results hold for work of that length. Let a copy sleep for as long as its real work takes.",
             seconds(hold)
         ))
+    } else if computed >= NOTICED {
+        Some(format!(
+            "A copy computes for {} under the lock. That takes no virtual time, so its real margins are smaller by as much.",
+            seconds(computed)
+        ))
     } else {
-        (computed >= NOTICED).then(|| format!("A copy computes for {} under the lock. That takes no virtual time, so its real margins are smaller by as much.", seconds(computed)))
+        None
     }
 }

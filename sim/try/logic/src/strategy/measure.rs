@@ -1,4 +1,8 @@
 //! Measures the baseline in the log of a run without faults.
+//!
+//! The baseline has what a strategy needs to aim and size its faults: the moments, the lease and
+//! the length of a hold. For example, holds of 0.1 s, 0.4 s and 0.9 s give a usual hold of 0.4 s
+//! and a longest one of 0.9 s. The baseline knows nothing of code that runs only after an error.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -7,6 +11,7 @@ use fencepost_product::Need;
 use fencepost_protocols::Purpose;
 use fencepost_search::table::EVERYDAY;
 use fencepost_search::{Phase, State};
+use fencepost_world::SimTime;
 use fencepost_world::judge::{self, HoldEnd, ViolationKind};
 
 use super::moments::Found;
@@ -22,14 +27,18 @@ use crate::time::{TICK, at_tick};
 const HANDOVER: Duration = Duration::from_millis(100);
 
 pub fn baseline(settings: &Settings, log: &Log) -> Baseline {
-    let (steps, holds) = (&log.steps, judge::holds(&log.run.history));
-    let (lock, shop) = (&log.lock.last, &log.observations.shop);
+    let steps = &log.steps;
+    let holds = judge::holds(&log.run.history);
+    let lock = &log.lock.last;
+    let shop = &log.observations.shop;
     let orders =
         || steps.iter().filter(|it| it.kind.phase == Phase::Sent && it.kind.request.is_order());
     let writes = Writes::of(steps).filter(|_| !shop.is_used);
-    let is_role = !log.plan.reading.infers_jobs
-        && holds.iter().all(|it| it.ended_by == HoldEnd::Open)
-        || orders().count() >= ORDERS_OF_LEADER && orders().all(|it| it.grants == 1);
+    let never_releases =
+        !log.plan.reading.infers_jobs && holds.iter().all(|it| it.ended_by == HoldEnd::Open);
+    let has_all_orders_in_first_hold =
+        orders().count() >= ORDERS_OF_LEADER && orders().all(|it| it.grants == 1);
+    let is_role = never_releases || has_all_orders_in_first_hold;
     let mut lengths: Vec<Duration> =
         holds.iter().map(|it| it.until.saturating_since(it.from)).collect();
     lengths.sort();
@@ -37,16 +46,17 @@ pub fn baseline(settings: &Settings, log: &Log) -> Baseline {
     let usual = if is_role { usual.min(lock.expiry.enough()) } else { usual };
     let writes_after = at_tick(usual).saturating_sub(2 * TICK);
     let Found { moments, other_renewals } =
-        Found::of(settings, log, writes.as_ref(), is_role, [usual, writes_after]);
+        Found::of(settings, log, writes.as_ref(), is_role, usual, writes_after);
     let mut facts = log.lock.facts.clone();
     // A service may connect as it starts. Its wait for the load is no rest between two requests.
     let start = steps.partition_point(|it| settings.has_load && it.grants == 0);
-    (facts.is_role, facts.round) = (is_role, longest_rest(&steps[start..]));
+    facts.is_role = is_role;
+    facts.round = longest_rest(&steps[start..]);
     facts.has_sessions |= facts.leader_event.is_some();
-    // fencepost does not see a token that goes to the user's database. A user who accepts two holders relies on one.
-    let has_token = lock.has_tokens
-        || shop.has_token_on_order
-        || settings.has_verify && settings.accepts(ViolationKind::TwoHolders);
+    // fencepost does not see a token that goes to the user's database.
+    // A user who accepts two holders relies on one.
+    let has_unseen_token = settings.has_verify && settings.accepts(ViolationKind::TwoHolders);
+    let has_token = lock.has_tokens || shop.has_token_on_order || has_unseen_token;
     facts.has.extend(has_token.then_some(Need::Fencing));
     facts.stuck_after =
         (lock.expiry.until_taken().min(3 * LONGEST_LEASE) + 2 * facts.round).max(LEAST_STUCK);
@@ -90,19 +100,29 @@ fn has_unseen_queue(steps: &[Step]) -> bool {
             .any(|(one, next)| one.copy != next.copy && next.at <= one.at + HANDOVER)
 }
 
-/// Whether the copies wake up together after each long rest, although their rests have begun at different times.
+/// A long time in which a copy does nothing, until its timer fires.
+struct Rest {
+    from: SimTime,
+    until: SimTime,
+}
+
+/// Whether the copies wake up together after each long rest, although their rests have begun at
+/// different times.
 pub fn is_scheduled(steps: &[Step], copies: usize) -> bool {
-    let (mut last, mut wakes) = (BTreeMap::new(), Vec::new());
+    let mut last = BTreeMap::new();
+    let mut rests = Vec::new();
     for step in steps.iter().filter(|it| !it.kind.request.is_ping) {
         let before = last
             .insert(step.copy, step)
             .filter(|it| step.at > it.at + EVERYDAY && it.kind.state != State::Holding);
-        wakes.extend(before.filter(|_| step.follows_timer).map(|it| (step.at, it.at)));
+        let rest = before.map(|it| Rest { from: it.at, until: step.at });
+        rests.extend(rest.filter(|_| step.follows_timer));
     }
     // The work of a holder is a rest too, if no line shows it. Only that copy wakes up after it.
-    let mut ticks = Vec::from_iter(wakes.chunk_by(|one, next| next.0 <= one.0 + HANDOVER));
-    ticks.retain(|it| {
-        it.len() == copies && it.iter().any(|one| it.iter().any(|other| one.1 > other.1 + HANDOVER))
+    let mut ticks = Vec::from_iter(rests.chunk_by(|one, next| next.until <= one.until + HANDOVER));
+    ticks.retain(|tick| {
+        let began_later = |one: &Rest| tick.iter().any(|other| one.from > other.from + HANDOVER);
+        tick.len() == copies && tick.iter().any(began_later)
     });
     ticks.len() > 1 && copies > 1
 }

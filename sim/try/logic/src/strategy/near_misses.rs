@@ -1,4 +1,9 @@
-//! Varies the attempts that have nearly done harm. One run has only one order of the copies' timers.
+//! Varies the attempts that have nearly done harm.
+//! One run has only one order of the copies' timers.
+//!
+//! For example, a copy works without its lock after an outage, but no rival has reconnected yet.
+//! That outage comes again with slightly shorter lengths, and at the other moments.
+//! Only the first few faults of a case are varied, so a harmful order can still be missed.
 
 use std::iter::successors;
 
@@ -16,8 +21,11 @@ use crate::time::TICK;
 /// So many faults of a case are varied.
 const MOST_FAULTS: usize = 3;
 
-/// An outage gets so many lengths, each a fiftieth shorter than the last one.
+/// An outage gets so many lengths.
 const LENGTHS: u32 = 8;
+
+/// These lengths differ by one part in so many, so that each meets another phase of the reconnects.
+const LENGTH_PARTS: u32 = 50;
 
 pub fn attempts(tried: &[FaultResult], baseline: &Baseline) -> Vec<Attempt> {
     let all: Vec<Attempt> = match tried.iter().map(FaultResult::level).max() {
@@ -44,12 +52,13 @@ pub fn attempts(tried: &[FaultResult], baseline: &Baseline) -> Vec<Attempt> {
     new
 }
 
-/// Returns the attempts that only the order of a pool has kept harmless, with stops that cover the time from the release
-/// until the next request.
+/// Returns the attempts that only the order of a pool has kept harmless, with stops that cover the
+/// time from the release until the next request.
 pub fn stalled(made: &[AttemptRecord]) -> impl Iterator<Item = Attempt> {
     let pooled = made.iter().filter(|it| it.aftermath.near_miss == Some(NearMiss::Pooled));
     let pooled = pooled.filter_map(|it| Some((&it.attempt, it.aftermath.behind?)));
-    pooled.filter(|it| it.0.stall.is_none()).flat_map(|(attempt, [released, asked])| {
+    let unstalled = pooled.filter(|(attempt, _)| attempt.stall.is_none());
+    unstalled.flat_map(|(attempt, [released, asked])| {
         successors(asked.checked_sub(STALL / 4), |it| it.checked_sub(STALL / 4))
             .take_while(move |it| *it > released)
             .map(|after| Attempt { stall: Some(Stall { after, length: STALL }), ..attempt.clone() })
@@ -58,7 +67,8 @@ pub fn stalled(made: &[AttemptRecord]) -> impl Iterator<Item = Attempt> {
 
 /// Returns the outages that gave only overlaps, each moved to the first hold.
 ///
-/// A server that loses the counter of the tokens gives the first token out again. Only then do two holders have the same one.
+/// A server that loses the counter of the tokens gives the first token out again.
+/// Only then do two holders have the same one.
 pub fn in_first_hold(tried: &[FaultResult], baseline: &Baseline) -> Vec<Attempt> {
     let has_only_overlaps = tried.iter().map(FaultResult::level).max() == Some(Level::Overlaps);
     let overlaps = tried.iter().filter(|it| it.level() == Level::Overlaps).map(|it| &it.attempt);
@@ -78,19 +88,24 @@ pub fn in_first_hold(tried: &[FaultResult], baseline: &Baseline) -> Vec<Attempt>
     all
 }
 
-/// Returns the attempts that have led to the smallest overlap. The last one has the moment of a larger fault that has lost data.
+/// Returns the attempts that have led to the smallest overlap.
+/// The last one has the moment of a larger fault that has lost data.
 ///
-/// The earlier attempts decide which server a copy uses, and when that server's next tick ends a session.
+/// The earlier attempts decide which server a copy uses, and when that server's next tick ends a
+/// session.
 pub fn in_hold_of_overlap(part: &CaseResults, baseline: &Baseline) -> Option<Vec<Attempt>> {
-    let (two, lost) = (part.least(Goal::TwoHolders)?, part.least(Goal::LostData)?);
-    let made = two.plan.as_ref()?.attempts().iter();
+    let overlap = part.least(Goal::TwoHolders)?;
+    let lost = part.least(Goal::LostData)?;
+    let made = overlap.plan.as_ref()?.attempts().iter();
     let made =
         made.filter_map(|it| Some((it.began_after?, Attempt { began_after: None, ..it.clone() })));
-    let (grants, _) = made.clone().find(|it| it.1 == two.attempt)?;
-    let mut all = Vec::from_iter(made.filter(|it| it.0 < grants).map(|it| it.1));
+    let (grants, _) = made.clone().find(|(_, attempt)| *attempt == overlap.attempt)?;
+    let earlier = made.filter(|(began_after, _)| *began_after < grants);
+    let mut all = Vec::from_iter(earlier.map(|(_, attempt)| attempt));
     let moment = Moment { grants, ..lost.attempt.moment.clone() };
-    all.push(sized(&lost.attempt.row, two.size, &moment, baseline));
-    (all.len() > 1 && lost.size > two.size + 2 * tolerance(lost.size)).then_some(all)
+    all.push(sized(&lost.attempt.row, overlap.size, &moment, baseline));
+    let do_margins_differ = || lost.size > overlap.size + 2 * tolerance(lost.size);
+    (all.len() > 1 && do_margins_differ()).then_some(all)
 }
 
 /// Returns the first attempts that differ in more than their moment.
@@ -118,7 +133,7 @@ fn retimed(attempt: &Attempt, baseline: &Baseline) -> Vec<Attempt> {
         _ => None,
     };
     let shorter = (1..LENGTHS).filter_map(move |step| {
-        let size = attempt.size? * (50 - step) / 50;
+        let size = attempt.size? * (LENGTH_PARTS - step) / LENGTH_PARTS;
         (size >= least?).then(|| Attempt { size: Some(size), ..attempt.clone() })
     });
     // A quorum can keep a request that it has not answered.

@@ -1,7 +1,11 @@
 //! Lets two copies send one statement at the same time, again and again.
 //!
-//! A race inside a server may do harm at only one order, such as the last piece or the last coupon. No message shows which
-//! one that is. So all orders of a run come in pairs, and a second run begins one order later.
+//! A race inside a server may do harm at only one order, such as the last piece or the last coupon.
+//! No message shows which one that is.
+//! So all orders of a run come in pairs, and a second run begins one order later.
+//!
+//! One run pairs the orders 1 and 2, then 3 and 4. The other pairs 2 and 3, then 4 and 5. No
+//! attempt aims at a race of three copies, or of two different statements.
 
 use std::time::Duration;
 
@@ -11,9 +15,11 @@ use fencepost_search::table::PAUSE;
 
 use crate::plan::{Attempt, Baseline, Pairs, Until};
 
-/// Each statement outside of a hold races once, since any statement may write. A write also races in all orders.
+/// Each statement outside of a hold races once, since any statement may write.
+/// A write also races in all orders.
 pub fn attempts(row: &Row, size: Duration, baseline: &Baseline) -> Vec<Attempt> {
-    let (pause, mut all) = (Row { act: Act::Pause, in_words: PAUSE.in_words, ..*row }, Vec::new());
+    let pause = Row { act: Act::Pause, in_words: PAUSE.in_words, ..*row };
+    let mut all = Vec::new();
     for moment in baseline.moments.iter().filter(|it| it.can_race()) {
         let once =
             Attempt { until: Until::RivalSendsIt, ..Attempt::new(&pause, Some(size), moment) };

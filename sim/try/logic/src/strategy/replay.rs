@@ -1,4 +1,8 @@
-//! Runs a saved plan.
+//! Runs a saved plan, often on a program that the user has changed since.
+//!
+//! For example, a plan pauses a copy before `POST /order`.
+//! If the changed program no longer sends that request, the answer has a doubt and is no pass.
+//! A pass says only that this failure is gone: a replay tries no other kind of fault.
 
 use std::sync::Arc;
 
@@ -45,7 +49,8 @@ impl Measuring {
     }
 }
 
-/// Measures the program in a run without faults, and then runs a plan that lacks these measurements.
+/// Measures the program in a run without faults, and then runs a plan that lacks these
+/// measurements.
 pub fn measure_and_replay(
     runner: &dyn Runner,
     plan: &Plan,
@@ -72,21 +77,24 @@ pub fn measure_and_replay(
     replay(runner, &plan)
 }
 
-/// Returns the answer for the run of a saved plan. A pass counts only if each of its attempts could have done harm.
+/// Returns the answer for the run of a saved plan.
+/// A pass counts only if each of its attempts could have done harm.
 pub fn replay(runner: &dyn Runner, plan: &Plan) -> Result<Answer, RunError> {
     if needs_rounds(plan) {
         return in_rounds(runner, plan);
     }
-    let (mut run, settings) = (runner::run(runner, plan)?, runner.settings());
+    let mut run = runner::run(runner, plan)?;
+    let settings = runner.settings();
     if let Some(renewed) = with_new_writes(runner, &run.log)? {
         run = runner::run(runner, &renewed)?;
     }
     let run = Arc::new(run);
-    let (mut answer, log) = (Answer::of(run.clone(), settings), &run.log);
+    let mut answer = Answer::of(run.clone(), settings);
+    let log = &run.log;
     let attempts = log.plan.attempts().iter().enumerate();
     // The run of the failure has ended before the others.
     for (entry, attempt) in
-        attempts.filter(|it| it.1.began_after.is_some() && !run.findings.has_failed)
+        attempts.filter(|(_, it)| it.began_after.is_some() && !run.findings.has_failed)
     {
         answer.doubts.extend(match log.made.iter().rfind(|it| it.entry == entry) {
             Some(made) if made.has_target() => weakness(made, settings, log),
@@ -98,25 +106,33 @@ pub fn replay(runner: &dyn Runner, plan: &Plan) -> Result<Answer, RunError> {
     {
         answer = at_all_moments(runner, plan, timed, answer)?;
     }
+    Ok(say_if_gone(answer, runner))
+}
+
+/// Adds [`GONE`] to a pass without doubts.
+fn say_if_gone(mut answer: Answer, runner: &dyn Runner) -> Answer {
     let has_passed =
         !answer.run.findings.has_failed && answer.doubts.is_empty() && !runner.is_stopped();
     answer.causes.extend(has_passed.then(|| GONE.to_owned()));
-    Ok(answer)
+    answer
 }
 
 fn needs_rounds(plan: &Plan) -> bool {
-    plan.rounds().is_some() || plan.attempts().iter().any(|it| it.moment.item.0)
+    plan.rounds().is_some() || plan.attempts().iter().any(aims_at_item)
 }
 
-/// A fix may move a step or add one. So the fault of a round meets all steps before its plan passes.
+/// See [`Moment::item`].
+const fn aims_at_item(attempt: &Attempt) -> bool {
+    attempt.moment.item.0
+}
+
+/// A fix may move a step or add one.
+/// So the fault of a round meets all steps before its plan passes.
 fn in_rounds(runner: &dyn Runner, plan: &Plan) -> Result<Answer, RunError> {
     let answer = |run| Answer::of(Arc::new(run), runner.settings());
     let calm = || {
-        runner::run(
-            runner,
-            &first_plan(&Plan { reading: Default::default(), ..plan.with(Faults::None) }),
-        )
-        .map(answer)
+        let without_faults = Plan { reading: Default::default(), ..plan.with(Faults::None) };
+        runner::run(runner, &first_plan(&without_faults)).map(answer)
     };
     let longest_stop = plan.rounds().map_or(EVERYDAY, |it| it.longest_stop);
     let mut player = match Player::survey(runner, plan, None, longest_stop)? {
@@ -132,7 +148,7 @@ fn in_rounds(runner: &dyn Runner, plan: &Plan) -> Result<Answer, RunError> {
     let older = plan
         .attempts()
         .iter()
-        .filter(|it| it.moment.item.0)
+        .filter(|it| aims_at_item(it))
         .map(|it| Wanted { rows: vec![(it.row, it.size)], ..Wanted::default() });
     let mut all = Vec::new();
     for wanted in saved.chain(older) {
@@ -146,22 +162,17 @@ fn in_rounds(runner: &dyn Runner, plan: &Plan) -> Result<Answer, RunError> {
     {
         return Ok(Answer::of(run, runner.settings()));
     }
-    let (mut passed, rounds) = (same.map_or_else(calm, Ok)?, player.results().count() as u64);
-    passed.doubts.extend(
-        player
-            .results()
-            .find_map(|it| it.doubt.clone())
-            .or((rounds == 0 && !all.is_empty()).then(no_rounds)),
-    );
+    let mut passed = same.map_or_else(calm, Ok)?;
+    let rounds = player.results().count() as u64;
+    let first_doubt = player.results().find_map(|it| it.doubt.clone());
+    let unplayed = (rounds == 0 && !all.is_empty()).then(no_rounds);
+    passed.doubts.extend(first_doubt.or(unplayed));
     passed.extent = Some(format!(
         "{}, in {}",
         count(rounds, "round", "rounds"),
         count(player.runs, "run", "runs")
     ));
-    let has_passed =
-        !passed.run.findings.has_failed && passed.doubts.is_empty() && !runner.is_stopped();
-    passed.causes.extend(has_passed.then(|| GONE.to_owned()));
-    Ok(passed)
+    Ok(say_if_gone(passed, runner))
 }
 
 fn no_rounds() -> Doubt {
@@ -171,11 +182,12 @@ fn no_rounds() -> Doubt {
     )
 }
 
-/// A fix may change the writes by which the plan knows an order. The copies then only seem to have stopped.
+/// A fix may change the writes by which the plan knows an order.
+/// The copies then only seem to have stopped.
 fn with_new_writes(runner: &dyn Runner, log: &Log) -> Result<Option<Plan>, RunError> {
     let has_stopped = log.made.iter().any(|it| it.aftermath.has_stopped);
-    let is_outdated = |it: &&Series| {
-        has_stopped && it.baseline.writes.as_ref().is_some_and(|it| !it.are_all_in(&log.steps))
+    let is_outdated = |series: &&Series| {
+        has_stopped && series.baseline.writes.as_ref().is_some_and(|it| !it.are_all_in(&log.steps))
     };
     let Some(series) = log.plan.series().filter(is_outdated) else { return Ok(None) };
     let first = run_unless_stopped(runner, &log.plan.with(Faults::None))?;
@@ -186,8 +198,8 @@ fn with_new_writes(runner: &dyn Runner, log: &Log) -> Result<Option<Plan>, RunEr
     }))
 }
 
-/// An attempt that follows the clock misses its step after the least change of the program. So its fault meets all
-/// moments of the changed program before the plan passes.
+/// An attempt that follows the clock misses its step after the least change of the program.
+/// So its fault meets all moments of the changed program before the plan passes.
 fn at_all_moments(
     runner: &dyn Runner,
     plan: &Plan,
@@ -209,19 +221,15 @@ fn at_all_moments(
     runs.make(attempts)?;
     let tried = &runs.part.tried;
     let untried = tried.is_empty().then(|| never_came(timed));
-    let doubts = Vec::from_iter(
-        search
-            .obstacle
-            .clone()
-            .or(untried)
-            .or_else(|| tried.iter().find_map(|it| it.doubt.clone())),
-    );
+    let first_doubt = || tried.iter().find_map(|it| it.doubt.clone());
+    let doubts = Vec::from_iter(search.obstacle.clone().or(untried).or_else(first_doubt));
     let failure = smallest(&search, tried.iter().filter(|it| it.has_failed).collect())?;
     Ok(failure.unwrap_or(Answer { doubts, ..passed }))
 }
 
 fn weakness(made: &AttemptRecord, settings: &Settings, log: &Log) -> Option<Doubt> {
-    // A fix may change the writes by which the plan knows an order. So any write shows that the copies go on.
+    // A fix may change the writes by which the plan knows an order.
+    // So any write shows that the copies go on.
     let over = made.began + made.attempt.moment.delay + made.size;
     let has_written = log.steps.iter().any(|it| it.at > over && it.is(Phase::Sent, Purpose::Write));
     let has_recovered = made.aftermath.is_settled || has_written || made.attempt.pairs.is_some();

@@ -1,4 +1,8 @@
 //! The result of one attempt: the violations that began after it, or why it says little.
+//!
+//! For example, a run makes attempts at 1 s and 5 s.
+//! Two holders at 3 s count for the first, and an oversale at 6 s for the second.
+//! Only the time decides, so an attempt can get the blame for the late harm of an earlier one.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -42,7 +46,8 @@ pub struct FaultResult {
 impl FaultResult {
     /// Returns the result of the attempt that a run has made at this place.
     pub fn of(Judged { log, findings }: &Judged, place: usize, settings: &Settings) -> Self {
-        let (made, next) = (&log.made[place], log.made.get(place + 1));
+        let made = &log.made[place];
+        let next = log.made.get(place + 1);
         let own = findings.verdict.violations.iter().filter(|it| {
             (place == 0 || it.at > made.began) && next.is_none_or(|next| it.at <= next.began)
         });
@@ -67,7 +72,8 @@ impl FaultResult {
 
     /// Returns the result of a run in which no moment came.
     pub fn unmade(attempt: Attempt, run: Judged, baseline: &Baseline) -> Self {
-        let (name, verdict) = (attempt.row.name, &run.findings.verdict);
+        let name = attempt.row.name;
+        let verdict = &run.findings.verdict;
         let doubt = match attempt.needs_copy_at_follower(baseline) {
             true => doubt(
                 format!("The copy was not connected to a follower when `{name}` was due."),

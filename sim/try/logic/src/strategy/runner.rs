@@ -1,4 +1,7 @@
 //! The runner, as a strategy sees it.
+//!
+//! A strategy hands over a plan, such as "pause a holder for 1 s", and gets the log of that run. It
+//! sees no process and no socket. So a test can use a runner that returns prepared logs.
 
 use std::sync::{Mutex, PoisonError};
 
@@ -34,7 +37,8 @@ pub trait Runner {
         None
     }
 
-    /// Does the tasks with the numbers below `count`, side by side if it can. It ends early if the user says so.
+    /// Does the tasks with the numbers below `count`, side by side if it can.
+    /// It ends early if the user says so.
     fn share(&self, count: usize, task: Task<'_>) -> Result<(), RunError>;
 }
 
@@ -68,6 +72,6 @@ pub fn each<R: Send>(
         Ok(())
     })?;
     let mut results = results.into_inner().unwrap_or_else(PoisonError::into_inner);
-    results.sort_by_key(|it| it.0);
-    Ok(results.into_iter().map(|it| it.1).collect())
+    results.sort_by_key(|(number, _)| *number);
+    Ok(results.into_iter().map(|(_, result)| result).collect())
 }

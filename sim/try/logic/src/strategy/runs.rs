@@ -1,4 +1,11 @@
 //! Makes a list of attempts in as few runs as it can.
+//!
+//! The start of the copies costs more than an attempt, so each run gets all attempts that are left.
+//! For example, a run makes 30 of 40 attempts before the copies end.
+//! The next run gets the other 10, and the repeats of near misses.
+//!
+//! A list ends early once its answer is decided, or if none of its moments comes.
+//! Its remaining attempts are then never made.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -18,7 +25,8 @@ use crate::time::TICK;
 /// The stock of a run with many attempts.
 const LARGE_STOCK: u64 = 1_000_000;
 
-/// A list of attempts ends after so many from which the copies have not recovered. Each costs a whole run.
+/// A list of attempts ends after so many from which the copies have not recovered.
+/// Each costs a whole run.
 const MOST_UNSETTLED: usize = 3;
 
 /// So many attempts of a list are repeated with [`Arrival::AtRisk`]. Each starts a process.
@@ -40,7 +48,8 @@ pub struct Runs<'r> {
     /// The plan of the run without faults, and what that run has shown.
     pub first: &'r Plan,
     pub baseline: &'r Arc<Baseline>,
-    /// Whether the answer has each margin and case. Otherwise one failure is enough, and a report shows its run.
+    /// Whether the answer has each margin and case.
+    /// Otherwise one failure is enough, and a report shows its run.
     pub is_whole: bool,
     /// Whether the user's limits allow a stall.
     pub may_stall: bool,
@@ -54,15 +63,11 @@ impl Runs<'_> {
         let all = left.clone();
         let is_known = |it: &Attempt| self.part.tried.iter().any(|tried| tried.attempt == *it);
         left.retain(|it| self.is_whole || !is_known(it));
-        let (usual, before, baseline) = (self.first.stock, self.part.tried.len(), self.baseline);
-        let may_restock = baseline.uses_shop && !self.runner.settings().has_verify;
-        let mut setup = Setup {
-            stock: if may_restock { usual.max(LARGE_STOCK) } else { usual },
-            // A rival that is stopped for long would lose its session.
-            times_rivals: baseline.has_rare_rivals() && !baseline.may_have_sessions(),
-            shift: 0,
-        };
-        let (mut repeated, mut stalls) = (Vec::new(), 0);
+        let before = self.part.tried.len();
+        let baseline = self.baseline;
+        let mut setup = self.first_setup();
+        let mut repeated = Vec::new();
+        let mut stalls = 0;
         while !left.is_empty() && !self.runner.is_stopped() && !self.is_decided(before) {
             self.runner.tell(&self.progress.status(self.part.name));
             let Some(run) = self.run_to_loss(&left, setup)? else { break };
@@ -81,7 +86,8 @@ impl Runs<'_> {
             let room = if self.may_stall { MOST_STALLS - stalls } else { 0 };
             let stalled = Vec::from_iter(near_misses::stalled(&run.log.made).take(room));
             stalls += stalled.len();
-            let (done, mut places) = (self.take(run), 0..);
+            let done = self.take(run);
+            let mut places = 0..;
             let made = left.extract_if(.., |_| places.next().is_some_and(|it| done.contains(&it)));
             self.progress.finish(&Vec::from_iter(made));
             left.splice(..0, stalled);
@@ -99,7 +105,20 @@ impl Runs<'_> {
         Ok(())
     }
 
-    /// Whether the stops of the rivals have broken the program by themselves. They are longer than the user's faults.
+    /// Returns the setup with which a list begins. [`Self::relax`] changes it if no moment comes.
+    fn first_setup(&self) -> Setup {
+        let usual = self.first.stock;
+        let may_restock = self.baseline.uses_shop && !self.runner.settings().has_verify;
+        Setup {
+            stock: if may_restock { usual.max(LARGE_STOCK) } else { usual },
+            // A rival that is stopped for long would lose its session.
+            times_rivals: self.baseline.has_rare_rivals() && !self.baseline.may_have_sessions(),
+            shift: 0,
+        }
+    }
+
+    /// Whether the stops of the rivals have broken the program by themselves.
+    /// They are longer than the user's faults.
     fn fails_by_timing(&mut self, run: &Judged, setup: Setup) -> Result<bool, RunError> {
         if !run.findings.has_failed {
             return Ok(false);
@@ -134,19 +153,21 @@ impl Runs<'_> {
     /// Returns the near misses again, each with a rival that comes at the worst time.
     fn with_rival_at_risk(&self, log: &Log) -> Vec<Attempt> {
         // The session of a killed rival would keep the lock from the new one.
-        let missed = log.made.iter().filter(|it| {
+        let missed = log.made.iter().filter(|made| {
             !self.baseline.may_have_sessions()
-                && it.aftermath.near_miss.is_some_and(NearMiss::needs_rival)
-                && it.attempt.new_rival != Some(Arrival::AtRisk)
+                && made.aftermath.near_miss.is_some_and(NearMiss::needs_rival)
+                && made.attempt.new_rival != Some(Arrival::AtRisk)
         });
         missed
             .map(|it| Attempt { new_rival: Some(Arrival::AtRisk), ..it.attempt.clone() })
             .collect()
     }
 
-    /// Makes one attempt in a run of its own, with the user's stock. The result is no part of the answer.
+    /// Makes one attempt in a run of its own, with the user's stock.
+    /// The result is no part of the answer.
     pub fn alone(&mut self, attempt: Attempt) -> Result<Option<FaultResult>, RunError> {
-        let (before, stock) = (self.part.tried.len(), self.first.stock);
+        let before = self.part.tried.len();
+        let stock = self.first.stock;
         let run = self.run(&[attempt], None, Setup { stock, times_rivals: false, shift: 0 })?;
         run.map(|it| self.take(it));
         Ok(self.part.tried.drain(before..).rev().max_by_key(FaultResult::level))
@@ -180,8 +201,8 @@ impl Runs<'_> {
         )
     }
 
-    /// `--verify` judges only the end of a run. If it fails, this returns the shortest beginning of the run after which
-    /// it fails, so that the last attempt has lost the data.
+    /// `--verify` judges only the end of a run. If it fails, this returns the shortest beginning of
+    /// the run after which it fails, so that the last attempt has lost the data.
     fn run_to_loss(
         &mut self,
         attempts: &[Attempt],
@@ -193,29 +214,36 @@ impl Runs<'_> {
             self.runner.announce("`--verify` has failed; looking for the fault");
         }
         let (mut passes, mut fails) = (0, run.log.made.len());
-        while has_lost(&run)
-            && fails > passes + 1
-            && !run.log.made.last().is_some_and(|it| it.aftermath.has_overlap)
-        {
+        let ends_in_overlap =
+            |run: &Judged| run.log.made.last().is_some_and(|it| it.aftermath.has_overlap);
+        while has_lost(&run) && fails > passes + 1 && !ends_in_overlap(&run) {
             let middle = usize::midpoint(passes, fails);
             let Some(shorter) = self.run(attempts, Some(middle), setup)? else { break };
-            if has_lost(&shorter) { (run, fails) = (shorter, middle) } else { passes = middle }
+            if has_lost(&shorter) {
+                run = shorter;
+                fails = middle;
+            } else {
+                passes = middle;
+            }
         }
         Ok(Some(run))
     }
 
     /// Keeps the results of a run. Returns the places of the attempts that need no further run.
     fn take(&mut self, run: Judged) -> BTreeSet<usize> {
-        let (run, mut done, settings) = (Arc::new(run), BTreeSet::new(), self.runner.settings());
+        let run = Arc::new(run);
+        let settings = self.runner.settings();
+        let mut done = BTreeSet::new();
         if self.part.misuses.is_empty() {
             self.part.misuses.clone_from(&run.findings.misuses);
         }
         let all = &run.log.made;
         for (place, made) in all.iter().enumerate() {
-            let (mut tried, near_miss) =
-                (FaultResult::of(&run, place, settings), made.aftermath.near_miss);
+            let mut tried = FaultResult::of(&run, place, settings);
+            let near_miss = made.aftermath.near_miss;
             let is_repeated = all[place + 1..].iter().any(|it| it.entry == made.entry);
-            // The pairs use up the work. The single race at their statement shows whether the copies go on.
+            // The pairs use up the work.
+            // The single race at their statement shows whether the copies go on.
             let is_unsettled = !made.aftermath.is_settled && made.attempt.pairs.is_none();
             let is_open = tried.kinds.is_empty() && (near_miss.is_some() || is_unsettled);
             // The first attempt of a run has all the work, and rivals that have started together.
@@ -223,7 +251,9 @@ impl Runs<'_> {
             let is_spent =
                 made.aftermath.is_settled && near_miss.is_some_and(|it| it != NearMiss::Unrivalled);
             let may_clear = is_open && !near_miss.is_some_and(|it| it.is_lasting(self.baseline));
-            if may_clear && (is_repeated || done.contains(&made.entry) || !is_first && !is_spent) {
+            let has_other_result = is_repeated || done.contains(&made.entry);
+            let deserves_new_run = !is_first && !is_spent;
+            if may_clear && (has_other_result || deserves_new_run) {
                 continue;
             }
             done.insert(made.entry);
@@ -242,7 +272,10 @@ impl Runs<'_> {
 
 /// Whether a list of attempts ends with these results. A failure of the level `enough` ends it.
 pub fn is_decided(tried: &[FaultResult], enough: Level) -> bool {
-    let unsettled = tried.iter().filter(|it| it.blocked.1 && (it.doubt.is_some() || it.has_failed));
+    let unsettled = tried.iter().filter(|result| {
+        let (_, stays_blocked) = result.blocked;
+        stays_blocked && (result.doubt.is_some() || result.has_failed)
+    });
     tried.iter().any(|it| it.level() >= enough && it.has_failed)
         || unsettled.count() >= MOST_UNSETTLED
 }

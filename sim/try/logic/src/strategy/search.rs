@@ -1,4 +1,11 @@
-//! Tries the faults of `check` on a real program: each row of its table, at each kind of the program's messages.
+//! Tries the faults of `check` on a real program: each row of its table, at each kind of the
+//! program's messages.
+//!
+//! The everyday faults come first, then each margin and case, and at last the sums of faults.
+//! For example, if a pause of 1 s loses data, no outage is tried.
+//! Only `--margins` goes through each margin and case whatever the others show.
+//!
+//! A search needs virtual time, and a run without faults that has passed.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -20,7 +27,24 @@ use crate::plan::{Attempt, Baseline};
 use crate::time::Time;
 
 /// A list of attempts that add faults up, with its results.
-type Sums = (Vec<Attempt>, CaseResults);
+struct Sums {
+    attempts: Vec<Attempt>,
+    results: CaseResults,
+}
+
+/// The results of the first stage of a search.
+struct Everyday {
+    results: CaseResults,
+    /// The sums that were made ahead of their turn.
+    sums: Option<Sums>,
+}
+
+/// The results of one margin or case.
+struct Swept {
+    part: CaseResults,
+    /// Whether the user has kept it from finishing.
+    is_left: bool,
+}
 
 /// The results of a search.
 pub struct Search<'s> {
@@ -64,9 +88,11 @@ impl<'s> Search<'s> {
         }
     }
 
-    /// Tries the faults within the limits. If `only` has names, it tries only these margins and cases.
+    /// Tries the faults within the limits.
+    /// If `only` has names, it tries only these margins and cases.
     pub fn run(&mut self, only: &[String]) -> Result<(), RunError> {
-        // A program that fails without a fault would fail under every fault, and no fault would be the cause.
+        // A program that fails without a fault would fail under every fault, and no fault would be
+        // the cause.
         if self.obstacle.is_some() || self.first.findings.has_failed {
             return Ok(());
         }
@@ -88,9 +114,9 @@ impl<'s> Search<'s> {
                 shared.sweep(runner, by_name[task], Vec::new())
             })?;
         } else {
-            let early;
-            (early, sums) = self.everyday(&by_name)?;
-            self.sweep_after(early, &by_name)?;
+            let everyday = self.everyday(&by_name)?;
+            sums = everyday.sums;
+            self.sweep_after(everyday.results, &by_name)?;
         }
         self.add_sums(&by_name, sums)?;
         self.progress.finish_part(ALL_LIMITS.name);
@@ -111,10 +137,8 @@ impl<'s> Search<'s> {
 
     /// Lets two copies send each write together, for all orders of a run.
     pub fn race_writes(&mut self) -> Result<(), RunError> {
-        let (mut runs, size) = (
-            self.runs(LATE_WRITE.name),
-            self.limits.of(LATE_WRITE.name).unwrap_or(EVERYDAY).min(EVERYDAY),
-        );
+        let mut runs = self.runs(LATE_WRITE.name);
+        let size = self.limits.of(LATE_WRITE.name).unwrap_or(EVERYDAY).min(EVERYDAY);
         let all = races::attempts(&LATE_WRITE, size, &self.baseline).into_iter();
         runs.make(all.filter(|it| it.pairs.is_some() && !size.is_zero()).collect())?;
         let part = runs.part;
@@ -132,29 +156,30 @@ impl<'s> Search<'s> {
         }
     }
 
-    /// Tries each margin and case whose group has not lost data yet. `early` has the results of the group `everyday`.
+    /// Tries each margin and case whose group has not lost data yet.
+    /// `early` has the results of the group `everyday`.
     fn sweep_after(&mut self, mut early: CaseResults, by_name: &[&[Row]]) -> Result<(), RunError> {
         let has_lost = early.tried.iter().any(FaultResult::has_lost_data);
         let known = Vec::from_iter(by_name.iter().map(|rows| {
             Vec::from_iter(early.tried.extract_if(.., |it| it.attempt.row.name == rows[0].name))
         }));
-        let (shared, count) = (self.shared(), if has_lost { 0 } else { by_name.len() });
+        let shared = self.shared();
+        let count = if has_lost { 0 } else { by_name.len() };
         let sweep = |runner: &dyn Runner, task: usize| {
-            Ok((shared.sweep(runner, by_name[task], known[task].clone())?, runner.is_stopped()))
+            let part = shared.sweep(runner, by_name[task], known[task].clone())?;
+            Ok(Swept { part, is_left: runner.is_stopped() })
         };
-        let rules_out = |(part, _): &(CaseResults, bool), task: usize| {
+        let rules_out = |Swept { part, .. }: &Swept, task: usize| {
             let groups = [Group::Everyday, by_name[task][0].group];
             within(shared.limits, part).any(|it| it.has_lost_data() && groups.contains(&it.group()))
         };
         let mut swept = ahead::in_order(self.runner, count, sweep, rules_out)?.into_iter();
         for (rows, tried) in by_name.iter().zip(known) {
-            let unswept = || {
-                (
-                    CaseResults { name: rows[0].name, tried, ..CaseResults::default() },
-                    self.runner.is_stopped(),
-                )
+            let unswept = || Swept {
+                part: CaseResults { name: rows[0].name, tried, ..CaseResults::default() },
+                is_left: self.runner.is_stopped(),
             };
-            let (part, is_left) = swept.next().flatten().unwrap_or_else(unswept);
+            let Swept { part, is_left } = swept.next().flatten().unwrap_or_else(unswept);
             self.progress.finish_part(part.name);
             self.left.extend(is_left.then_some(part.name));
             self.parts.push(part);
@@ -170,9 +195,11 @@ impl<'s> Search<'s> {
     /// A real server does not show its lease, and outages, wrong clocks and long cuts depend on it.
     fn needs_lease(&self) -> bool {
         let needs_lease = |row: &Row| {
-            matches!(row.sizes, Sizes::Between(..) | Sizes::Each(_)) && row.group == Group::Outages
-                || (is_of_clock(row.act) || *row == CUT)
-                    && self.limits.of(row.name).is_none_or(|it| it > EVERYDAY)
+            let has_length = matches!(row.sizes, Sizes::Between(..) | Sizes::Each(_));
+            let is_timed_outage = has_length && row.group == Group::Outages;
+            let is_clock_or_cut = is_of_clock(row.act) || *row == CUT;
+            let may_be_long = self.limits.of(row.name).is_none_or(|it| it > EVERYDAY);
+            is_timed_outage || is_clock_or_cut && may_be_long
         };
         self.limits.rows(&self.baseline.facts).iter().any(needs_lease)
     }
@@ -196,11 +223,12 @@ impl<'s> Search<'s> {
         Ok(())
     }
 
-    /// Makes the attempts of the group `everyday` together, which saves runs. The pauses outside of a hold come
-    /// first. If one of them loses data, any other fault may do so by chance, and would explain less.
+    /// Makes the attempts of the group `everyday` together, which saves runs.
+    /// The pauses outside of a hold come first.
+    /// If one of them loses data, any other fault may do so by chance, and would explain less.
     ///
     /// Without outages, each case mostly holds. So a spare core makes the sums that are then due.
-    fn everyday(&self, by_name: &[&[Row]]) -> Result<(CaseResults, Option<Sums>), RunError> {
+    fn everyday(&self, by_name: &[&[Row]]) -> Result<Everyday, RunError> {
         let attempts =
             |rows: &&[Row]| match (rows[0].group, self.limits.of(rows[0].name).unwrap_or(EVERYDAY))
             {
@@ -210,25 +238,28 @@ impl<'s> Search<'s> {
                     sizes::everywhere(rows, limit.min(EVERYDAY), &self.baseline)
                 }
             };
-        let (pauses, others) = by_name.iter().flat_map(attempts).partition(|it| {
-            it.row == PAUSE
-                && (self.baseline.is_outside_hold(&it.moment) || it.moment.is_unlocked_statement())
+        let (pauses, others) = by_name.iter().flat_map(attempts).partition(|attempt| {
+            let Attempt { row, moment, .. } = attempt;
+            *row == PAUSE
+                && (self.baseline.is_outside_hold(moment) || moment.is_unlocked_statement())
         });
         let has_outages = by_name.iter().any(|rows| rows[0].group == Group::Outages);
         let sums = if has_outages { Vec::new() } else { self.sums(by_name, |_| true) };
         let name = Group::Everyday.as_str();
-        let (lists, shared) =
-            ([(name, pauses), (name, others), (ALL_LIMITS.name, sums)], self.shared());
+        let lists = [(name, pauses), (name, others), (ALL_LIMITS.name, sums)];
+        let shared = self.shared();
         let make = |runner: &dyn Runner, task: usize| {
-            let mut runs = shared.runs(runner, lists[task].0);
-            runs.make(lists[task].1.clone()).map(|()| runs.part)
+            let (name, attempts) = &lists[task];
+            let mut runs = shared.runs(runner, name);
+            runs.make(attempts.clone()).map(|()| runs.part)
         };
         let rules_out = |part: &CaseResults, _| is_decided(&part.tried, Level::GetsStuck);
         let mut parts = ahead::in_order(self.runner, lists.len(), make, rules_out)?;
-        let ([.., (_, sums)], mut early) = (lists, CaseResults { name, ..CaseResults::default() });
-        let sums = parts.pop().flatten().map(|part| (sums, part));
-        parts.into_iter().flatten().for_each(|it| early.append(it));
-        Ok((early, sums))
+        let [.., (_, attempts)] = lists;
+        let sums = parts.pop().flatten().map(|results| Sums { attempts, results });
+        let mut results = CaseResults { name, ..CaseResults::default() };
+        parts.into_iter().flatten().for_each(|it| results.append(it));
+        Ok(Everyday { results, sums })
     }
 
     /// Whether no further fault of a group can change the answer.
@@ -259,8 +290,8 @@ impl<'s> Search<'s> {
             own.map(FaultResult::level).max().is_some_and(|alone| alone < Level::GetsStuck)
         });
         let mut runs = self.runs(ALL_LIMITS.name);
-        match made.filter(|it| it.0 == attempts) {
-            Some((_, part)) => runs.part = part,
+        match made.filter(|it| it.attempts == attempts) {
+            Some(sums) => runs.part = sums.results,
             None => runs.make(attempts)?,
         }
         let mut part = runs.part;
@@ -294,11 +325,12 @@ fn within<'p>(
     part.tried.iter().filter(move |it| it.size <= limit)
 }
 
-/// Such a row needs clients that only a scenario has.
+/// A row with settings needs clients that only a scenario has.
 pub const fn can_try(row: &Row) -> bool {
     row.settings.is_empty()
 }
 
+/// Returns why no fault can be tried after this run without faults.
 fn obstacle(Judged { log, findings }: &Judged, baseline: &Baseline) -> Option<Doubt> {
     let real = (log.span.time == Time::Real).then(|| {
         doubt(

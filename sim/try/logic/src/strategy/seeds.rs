@@ -1,11 +1,14 @@
 //! Runs one plan under many seeds, and shrinks the first failure.
+//!
+//! For example, if the seeds 3 and 7 fail, the report shows seed 3, whichever run ends first.
+//! All seeds get the same plan, so they try no fault that the plan lacks.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 
-use fencepost_world::judge::{Level, ViolationKind};
+use fencepost_world::judge::ViolationKind;
 
 use super::runner::{self, Judged, RunError, Runner, each};
 use super::shrink::shrink;
@@ -53,17 +56,17 @@ pub fn seeds(
     first: Arc<Judged>,
     seeds: &Range<u64>,
 ) -> Result<Seeds, RunError> {
-    let (count, plan) = (
-        seeds.end - seeds.start,
-        &Plan { reading: first.log.plan.reading.clone(), ..plan.clone() },
-    );
+    let count = seeds.end - seeds.start;
+    let plan = &Plan { reading: first.log.plan.reading.clone(), ..plan.clone() };
     let first_failure = std::sync::Mutex::new(first.findings.has_failed.then(|| first.clone()));
     let failure = || first_failure.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
     let others = each(runner, usize::try_from(count - 1).unwrap_or(usize::MAX), |runner, task| {
+        // Task 0 has the second seed.
         runner.tell(&format!("seed {} of {count}", task + 2));
         let run =
             runner::run(runner, &Plan { seed: seeds.start + 1 + task as u64, ..plan.clone() })?;
-        let (summary, mut failure) = (Seed::of(&run), failure());
+        let summary = Seed::of(&run);
+        let mut failure = failure();
         let is_first = failure.as_ref().is_none_or(|it| it.log.plan.seed > run.log.plan.seed);
         if summary.as_ref().is_some_and(|it| it.has_failed) && is_first {
             *failure = Some(Arc::new(run));
@@ -71,7 +74,7 @@ pub fn seeds(
         Ok(summary)
     })?;
     let failure = failure().take().map(|run| {
-        let level: Level = run.findings.rank().1;
+        let (_, level) = run.findings.rank();
         shrink(runner, run, level, &[], 0)
     });
     let all = [Seed::of(&first)].into_iter().chain(others).flatten().collect();

@@ -1,4 +1,10 @@
 //! Makes the plan of a failure smaller.
+//!
+//! The caller's guesses run first. If none fails, further runs leave out faults. For example, a
+//! plan with eight faults runs without four of them, then without two, and then without each single
+//! one. A plan that still fails replaces the last one.
+//!
+//! The result need not be the smallest plan that fails, since not all subsets are tried.
 
 use std::sync::Arc;
 
@@ -8,11 +14,12 @@ use fencepost_world::words::count;
 use super::runner::{Judged, RunError, Runner, run_unless_stopped};
 use crate::plan::Plan;
 
-/// After so many passing runs in a row, only single faults are left out. The failure then depends on the phase of the
-/// copies, which any change shifts.
+/// After so many passing runs in a row, only single faults are left out.
+/// The failure then depends on the phase of the copies, which any change shifts.
 const MOST_PASSES: usize = 8;
 
-/// Returns a run that fails with this level at least. `guesses` are small plans that may, the best one first.
+/// Returns a run that fails with this level at least.
+/// `guesses` are small plans that may, the best one first.
 /// A plan keeps `least` faults, since the caller knows that the program passes with fewer.
 pub fn shrink(
     runner: &dyn Runner,
@@ -31,16 +38,23 @@ pub fn shrink(
             return Ok(run);
         }
     }
-    let (plan, mut smallest) = (failed.log.plan.clone(), failed);
+    let plan = failed.log.plan.clone();
+    let mut smallest = failed;
     let mut kept = Vec::from_iter(smallest.log.made.iter().map(|it| it.entry));
     kept.extend(&smallest.log.unmade);
     kept.sort_unstable();
     kept.dedup();
-    // It leaves out half of the faults, then a quarter, and at last each single one until all that are left are needed.
-    let (mut chunk, mut passes) = (kept.len().div_ceil(2), 0);
+    // It leaves out half of the faults, then a quarter, and at last each single one until all that
+    // are left are needed.
+    let mut chunk = kept.len().div_ceil(2);
+    let mut passes = 0;
     while chunk > 0 {
         let mut end = kept.len();
-        while end > 0 && passes < if chunk > 1 { MOST_PASSES } else { kept.len() } {
+        while end > 0 {
+            let most_passes = if chunk > 1 { MOST_PASSES } else { kept.len() };
+            if passes >= most_passes {
+                break;
+            }
             let start = end.saturating_sub(chunk);
             let fewer = [&kept[..start], &kept[end..]].concat();
             let left = count(kept.len() as u64, "fault", "faults");
@@ -49,23 +63,32 @@ pub fn shrink(
             if fewer.len() >= least
                 && let Some(run) = failing(&plan.keeping(&fewer))?
             {
-                (kept, smallest, passes) = (fewer, run, 0);
+                kept = fewer;
+                smallest = run;
+                passes = 0;
             }
             end = start;
         }
-        (chunk, passes) = match chunk {
-            1 if passes >= kept.len() => (0, passes),
-            1 => (1, passes),
-            _ if chunk == 2 || passes >= MOST_PASSES => (1, 0),
-            _ => (chunk.div_ceil(2), passes),
-        };
+        if chunk == 1 {
+            let is_each_needed = passes >= kept.len();
+            if is_each_needed {
+                break;
+            }
+        } else if chunk == 2 || passes >= MOST_PASSES {
+            chunk = 1;
+            passes = 0;
+        } else {
+            chunk = chunk.div_ceil(2);
+        }
     }
     Ok(smallest)
 }
 
-/// A series has a stock that never runs out. Returns its failure with a stock that just lasts, if that shows it too.
+/// A series has a stock that never runs out.
+/// Returns its failure with a stock that just lasts, if that shows it too.
 pub fn with_least_stock(runner: &dyn Runner, failed: Arc<Judged>) -> Result<Arc<Judged>, RunError> {
-    let (books, rank) = (&failed.findings.verdict.books, failed.findings.rank());
+    let books = &failed.findings.verdict.books;
+    let rank = failed.findings.rank();
     let plan = Plan { stock: books.sold.max(1), ..failed.log.plan.clone() };
     let run = run_unless_stopped(runner, &plan)?;
     Ok(run.filter(|it| it.findings.rank() >= rank).map_or(failed, Arc::new))

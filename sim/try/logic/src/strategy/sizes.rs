@@ -1,4 +1,8 @@
 //! Lists the attempts for one size of a fault that has a margin.
+//!
+//! For example, a late write of 1 s gives an attempt before each kind of write. On a real database,
+//! it also gives a slow disk and races of two copies. fencepost cannot delay a write that it does
+//! not see, so a pause at the end of the hold stands for that.
 
 use std::time::Duration;
 
@@ -27,27 +31,29 @@ pub fn reach(row: &Row, baseline: &Baseline) -> Duration {
 
 /// Returns the attempts that last until a rival has the lock. They find a margin in one step.
 pub fn until_rival(row: &Row, most: Duration, baseline: &Baseline) -> Vec<Attempt> {
-    let is_likely = |it: &Moment| {
-        let is_look = !baseline.uses_shop
-            && baseline.writes.is_none()
-            && it.kind.phase == Phase::Coming
-            && it.kind.state == State::Holding;
-        it.is_before_write()
-            || is_look
-            || it.kind.is_renewal && it.kind.phase == Phase::BeforeSending
+    let is_data_unseen = !baseline.uses_shop && baseline.writes.is_none();
+    let is_likely = |moment: &Moment| {
+        let kind = &moment.kind;
+        let is_look = is_data_unseen && kind.phase == Phase::Coming && kind.state == State::Holding;
+        let is_before_renewal = kind.is_renewal && kind.phase == Phase::BeforeSending;
+        moment.is_before_write() || is_look || is_before_renewal
     };
-    let all = everywhere(&[*row], most, baseline).into_iter();
-    let all = all.filter(|it| {
-        (row.act == Act::Pause
-            || row.act == Act::LateWrite && it.moment.kind.request.statement.is_none())
-            && is_likely(&it.moment)
-    });
-    all.flat_map(|it| {
-        [Until::RivalWorks, Until::RivalIsDone].map(|until| Attempt { until, ..it.clone() })
-    })
-    .collect()
+    let can_wait = |moment: &Moment| match row.act {
+        Act::Pause => true,
+        Act::LateWrite => moment.kind.request.statement.is_none(),
+        _ => false,
+    };
+    let with_each_end = |attempt: Attempt| {
+        [Until::RivalWorks, Until::RivalIsDone].map(|until| Attempt { until, ..attempt.clone() })
+    };
+    everywhere(&[*row], most, baseline)
+        .into_iter()
+        .filter(|it| can_wait(&it.moment) && is_likely(&it.moment))
+        .flat_map(with_each_end)
+        .collect()
 }
 
+/// Returns the attempts of this size at all moments that matter to the rows.
 pub fn everywhere(rows: &[Row], size: Duration, baseline: &Baseline) -> Vec<Attempt> {
     let mut all = Vec::new();
     for row in rows {
@@ -55,10 +61,10 @@ pub fn everywhere(rows: &[Row], size: Duration, baseline: &Baseline) -> Vec<Atte
         let is_unseen =
             row.act == Act::LateWrite && !baseline.uses_shop && baseline.writes.is_none();
         let row = &if is_unseen { Row { act: Act::Pause, ..*row } } else { *row };
-        let moments = moments_of(baseline, row).filter(|it| {
-            !is_unseen
-                || it.is_after_release
-                || it.kind.phase == Phase::Start && it.delay == baseline.writes_after
+        let moments = moments_of(baseline, row).filter(|moment| {
+            let is_end_of_hold =
+                moment.kind.phase == Phase::Start && moment.delay == baseline.writes_after;
+            !is_unseen || moment.is_after_release || is_end_of_hold
         });
         all.extend(moments.map(|moment| sized(row, size, moment, baseline)));
         all.extend(at_earlier_timer(row, size, baseline));
@@ -71,7 +77,8 @@ pub fn everywhere(rows: &[Row], size: Duration, baseline: &Baseline) -> Vec<Atte
                 ..Attempt::new(row, Some(size), it)
             }));
         }
-        // A statement takes no virtual time. Two of them overlap inside the server only while it is stalled.
+        // A statement takes no virtual time.
+        // Two of them overlap inside the server only while it is stalled.
         if row.act == Act::LateWrite && size <= EVERYDAY && baseline.writes.is_some() {
             let slow = Row { act: Act::SlowDisk, target: Target::Master, ..*row };
             let writes = moments_of(baseline, row).filter(|it| it.kind.request.statement.is_some());
@@ -93,7 +100,8 @@ pub fn sized(row: &Row, size: Duration, moment: &Moment, baseline: &Baseline) ->
     if is_of_clock(row.act) { clock_step(attempt, size, baseline) } else { attempt }
 }
 
-/// A short hold is over before a rival asks again. So the holder stops for a part of the step, which uses up the same lease.
+/// A short hold is over before a rival asks again.
+/// So the holder stops for a part of the step, which uses up the same lease.
 fn clock_step(mut attempt: Attempt, size: Duration, baseline: &Baseline) -> Attempt {
     if size + baseline.hold >= baseline.expiry.enough() / 2 {
         let stop = baseline.expiry.short_stop().saturating_sub(baseline.hold).min(size / 2);
@@ -105,7 +113,8 @@ fn clock_step(mut attempt: Attempt, size: Duration, baseline: &Baseline) -> Atte
 
 /// Returns a step of the server's clock just before the timer of an earlier hold fires.
 ///
-/// PostgreSQL does not cancel that timer, and looks at its clock only then. The copy has to hold the lock again by that time.
+/// PostgreSQL does not cancel that timer, and looks at its clock only then.
+/// The copy has to hold the lock again by that time.
 fn at_earlier_timer(row: &Row, size: Duration, baseline: &Baseline) -> Option<Attempt> {
     let is_of_server = is_of_clock(row.act) && row.target == Target::Master;
     // The session of a killed rival would keep the lock from the new one.

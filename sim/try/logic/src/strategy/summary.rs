@@ -1,4 +1,8 @@
 //! What the results of a search add up to.
+//!
+//! Each group of faults gets the worst level of its results. For example, the group `everyday`
+//! loses data if a pause of 1 s does, although each cut is harmless. A group without a result
+//! within the user's limits is not judged. This module starts no run.
 
 use std::time::Duration;
 
@@ -27,47 +31,42 @@ pub struct GroupResult {
 }
 
 pub fn groups(search: &Search<'_>) -> Vec<GroupResult> {
-    let (without_fault, general) =
-        (Level::of(search.first.findings.verdict.kinds()), general_doubts(search));
-    let report = |group: Group| {
-        let own = search.parts.iter().filter_map(|part| {
-            Some((part, worst(search.within_of(part).filter(|it| it.group() == group))?))
-        });
-        let own: Vec<(&CaseResults, &FaultResult)> = own.collect();
-        let level = own.iter().map(|it| it.1.level()).max();
-        let mut of_worst = own.iter().filter(|it| Some(it.1.level()) == level);
-        let untried = |why: &str| (Level::NotJudged, Some(why.to_owned()));
-        let (level, cause) = match (level, general.first()) {
-            _ if group == Group::Everyday && without_fault > level.unwrap_or(Level::Holds) => (
-                without_fault,
-                Some(format!(
-                    "{} {}",
-                    NO_FAULT.in_words,
-                    result(&Vec::from_iter(search.first.findings.verdict.kinds()))
-                )),
-            ),
-            (Some(level), _) if level > Level::NotJudged => {
-                (level, clause(of_worst.map(|(part, it)| halves(part, it)).collect()))
-            }
-            _ if search.first.findings.has_failed => untried("the program fails without any fault"),
-            (None, _)
-                if search.obstacle.is_none()
-                    && !search.runner.is_stopped()
-                    && !search.is_decided(Group::Everyday) =>
-            {
-                untried("outside of your limits")
-            }
-            _ if search.is_decided(Group::Everyday) => {
-                untried("an everyday fault loses data already")
-            }
-            (_, Some(doubt)) => untried(&doubt.cause),
-            _ => of_worst
-                .find_map(|it| it.1.doubt.as_ref())
-                .map_or((Level::Holds, None), |it| untried(&it.cause)),
-        };
-        GroupResult { group, level, cause }
+    let general = general_doubts(search);
+    Group::ALL.map(|group| group_result(search, group, general.first())).to_vec()
+}
+
+/// `general` is a doubt about the whole search.
+fn group_result(search: &Search<'_>, group: Group, general: Option<&Doubt>) -> GroupResult {
+    let own = Vec::from_iter(search.parts.iter().filter_map(|part| {
+        Some((part, worst(search.within_of(part).filter(|it| it.group() == group))?))
+    }));
+    let level = own.iter().map(|(_, tried)| tried.level()).max();
+    let mut of_worst = own.iter().filter(|(_, tried)| Some(tried.level()) == level);
+
+    let first = &search.first.findings;
+    let without_fault = Level::of(first.verdict.kinds());
+    if group == Group::Everyday && without_fault > level.unwrap_or(Level::Holds) {
+        let harm = result(&Vec::from_iter(first.verdict.kinds()));
+        let cause = Some(format!("{} {harm}", NO_FAULT.in_words));
+        return GroupResult { group, level: without_fault, cause };
+    }
+    if let Some(level) = level.filter(|it| *it > Level::NotJudged) {
+        let cause = clause(of_worst.map(|(part, tried)| halves(part, tried)).collect());
+        return GroupResult { group, level, cause };
+    }
+
+    let why_not_judged = if first.has_failed {
+        Some("the program fails without any fault")
+    } else if search.is_decided(Group::Everyday) {
+        Some("an everyday fault loses data already")
+    } else if level.is_none() && search.obstacle.is_none() && !search.runner.is_stopped() {
+        Some("outside of your limits")
+    } else {
+        let doubt = general.or_else(|| of_worst.find_map(|(_, tried)| tried.doubt.as_ref()));
+        doubt.map(|it| it.cause.as_str())
     };
-    Group::ALL.map(report).to_vec()
+    let level = if why_not_judged.is_some() { Level::NotJudged } else { Level::Holds };
+    GroupResult { group, level, cause: why_not_judged.map(str::to_owned) }
 }
 
 /// Returns why the search could not have shown every failure within the limits.
@@ -125,11 +124,8 @@ fn unprotected_overlap(search: &Search<'_>) -> Option<Doubt> {
 
 /// In real time, the copy's computing uses up a part of the lease.
 fn close_limits(search: &Search<'_>) -> Option<Doubt> {
-    let (Expiry::After(lease), computed) =
-        (search.baseline.expiry, search.first.log.observations.computed)
-    else {
-        return None;
-    };
+    let Expiry::After(lease) = search.baseline.expiry else { return None };
+    let computed = search.first.log.observations.computed;
     let sizes = search.limits.sizes;
     let sizes = [sizes.pause, sizes.cut, sizes.clock, sizes.late_write].into_iter().flatten();
     let used =
@@ -150,11 +146,9 @@ pub fn warnings(search: &Search<'_>) -> Vec<String> {
     if search.first.findings.misuses.is_empty() && !search.is_whole {
         all.extend(search.parts.iter().flat_map(|it| &it.misuses).next().cloned());
     }
-    if !search.baseline.real_servers.is_empty()
-        && search
-            .within()
-            .any(|it| it.attempt.hits_servers() && it.attempt.row.act == Act::PowerLoss)
-    {
+    let is_power_loss =
+        |it: &FaultResult| it.attempt.hits_servers() && it.attempt.row.act == Act::PowerLoss;
+    if !search.baseline.real_servers.is_empty() && search.within().any(is_power_loss) {
         all.push("A real server keeps all that it wrote, also after a power loss. `fencepost check` has the loss of its last writes.".to_owned());
     }
     if !is_data_judged(&search.first.log, &search.first.findings.verdict) {

@@ -1,4 +1,9 @@
 //! Tries the rows of one margin or case, on any core.
+//!
+//! A margin goes up through its sizes. A case makes its planned attempts, and then those that their
+//! results suggest. For example, an outage gives two holders, and tokens save the data. It comes
+//! again in the first hold, whose token a server may give out twice. A sweep sees no result of
+//! another margin or case.
 
 use std::sync::Arc;
 

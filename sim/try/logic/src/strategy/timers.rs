@@ -1,4 +1,9 @@
-//! Decides whether a pass on a real server counts. Its timers can end a lock, and no message shows when they fire.
+//! Decides whether a pass on a real server counts.
+//! Its timers can end a lock, and no message shows when they fire.
+//!
+//! For example, a lock with a lease of 6 s survives cuts of 1, 2, 4 and 8 s, but a pause of 8 s
+//! breaks it. The cuts of half a lease or more may have passed by chance, so they get a doubt. This
+//! module never adds a failure.
 
 use std::time::Duration;
 
@@ -23,12 +28,11 @@ pub fn doubt_beyond_real_timeout(
     rows: &[Row],
     sizes: &[Duration],
 ) -> Result<(), RunError> {
-    let (row, baseline) = (&rows[0], &**runs.baseline);
+    let row = &rows[0];
+    let baseline = &**runs.baseline;
     let has_passed = runs.part.tried.iter().all(|it| it.kinds.is_empty());
-    if !(has_passed && baseline.locks_on_real_server())
-        || row.act == Act::Pause
-        || is_of_clock(row.act) && ignores_clocks(runs, rows, sizes)?
-    {
+    let may_be_chance = has_passed && baseline.locks_on_real_server() && row.act != Act::Pause;
+    if !may_be_chance || is_of_clock(row.act) && ignores_clocks(runs, rows, sizes)? {
         return Ok(());
     }
     let mut least = None;
@@ -55,8 +59,8 @@ pub fn doubt_beyond_real_timeout(
     Ok(())
 }
 
-/// Whether the lock survives the largest step of each clock, although its holder then uses up most of the lease.
-/// Each timer that watches the lease fires during that time.
+/// Whether the lock survives the largest step of each clock, although its holder then uses up most
+/// of the lease. Each timer that watches the lease fires during that time.
 fn ignores_clocks(runs: &mut Runs<'_>, rows: &[Row], sizes: &[Duration]) -> Result<bool, RunError> {
     let baseline = &**runs.baseline;
     let (Some(lease), Some(&size)) = (baseline.real_lease, sizes.last()) else { return Ok(false) };
@@ -69,11 +73,12 @@ fn ignores_clocks(runs: &mut Runs<'_>, rows: &[Row], sizes: &[Duration]) -> Resu
     };
     let mut pause = lease.saturating_sub(baseline.silence) * 3 / 4;
     for _ in 0..MOST_PROBES {
-        if has_passed(&probe(runs, rows.iter().filter_map(|it| slowed(it, size, pause)).collect())?)
-        {
+        let clock_steps = rows.iter().filter_map(|it| slowed(it, size, pause)).collect();
+        if has_passed(&probe(runs, clock_steps)?) {
             return Ok(true);
         }
-        // A server may grant more than it promises, so the measured lease can be too long. The pause then fails alone.
+        // A server may grant more than it promises, so the measured lease can be too long.
+        // The pause then fails alone.
         if has_passed(&probe(runs, Vec::from_iter(slowed(&rows[0], TICK, pause)))?) {
             break;
         }

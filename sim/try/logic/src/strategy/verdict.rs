@@ -1,4 +1,9 @@
-//! The answer of a plain `try` and of `try --assume`: the level of each group, and the smallest run that shows the worst one.
+//! The answer of a plain `try` and of `try --assume`: the level of each group, and the smallest run
+//! that shows the worst one.
+//!
+//! The rounds come first, then the attempts that they leave, and at last the named faults. For
+//! example, a pause of 1 s oversells in a run with many attempts. The answer shows that pause
+//! alone, and with 0.3 s if that is enough. It has no margins: `--margins` finds those.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -18,7 +23,7 @@ use super::search::Search;
 use super::shrink::{shrink, with_least_stock};
 use super::sizes;
 use super::summary::{self, GroupResult};
-use crate::checkers::{Evidence, SOLD_OUT, check, doubt};
+use crate::checkers::{Doubt, Evidence, SOLD_OUT, check, doubt};
 use crate::lease::{Expiry, LONGEST_LEASE};
 use crate::log::Log;
 use crate::plan::{Attempt, Faults, Named, Plan, Series, Until};
@@ -27,7 +32,8 @@ use crate::time::Time;
 /// A failure is shown with this size if that is enough.
 const SMALL: Duration = Duration::from_millis(300);
 
-/// So many failures of one run are tried alone. A program with a race can fail in an attempt that is not the cause.
+/// So many failures of one run are tried alone.
+/// A program with a race can fail in an attempt that is not the cause.
 const MOST_SUSPECTS: usize = 4;
 
 /// A leader that sells once a second needs this stock for the longest lease.
@@ -70,26 +76,25 @@ impl Scope {
     }
 }
 
-/// Returns the run that shows the worst result, with the results of the others. `first` is a run without faults.
-/// The faults of `then` follow the search.
+/// Returns the run that shows the worst result, with the results of the others. `first` is a run
+/// without faults. The faults of `then` follow the search.
 pub fn verdict(
     runner: &dyn Runner,
     first: &Arc<Judged>,
     (scope, limits): (&Scope, Limits),
     then: &Plan,
 ) -> Result<Answer, RunError> {
-    let (limits, cases) =
-        (scope.narrow(limits), if let Scope::Cases(names) = scope { &names[..] } else { &[] });
+    let limits = scope.narrow(limits);
+    let cases = if let Scope::Cases(names) = scope { &names[..] } else { &[] };
     let after = play_rounds(runner, first, &limits, cases, then.named())?;
     let first = &after.first;
     let mut search = Search::new(runner, first, after.left.clone().unwrap_or(limits), false);
-    match after.left.is_some()
-        && (*scope == Scope::All || !search.limits.rows(&search.baseline.facts).is_empty())
-    {
-        true => search.run(&[])?,
-        false => {
-            search.obstacle = first.findings.doubts.first().filter(|_| !after.is_complete).cloned()
-        }
+    let has_rows = || !search.limits.rows(&search.baseline.facts).is_empty();
+    let needs_attempts = after.left.is_some() && (*scope == Scope::All || has_rows());
+    if needs_attempts {
+        search.run(&[])?;
+    } else {
+        search.obstacle = first.findings.doubts.first().filter(|_| !after.is_complete).cloned();
     }
     if after.needs_races {
         search.race_writes()?;
@@ -102,18 +107,28 @@ pub fn verdict(
     search.add_rounds(after.parts, after.runs);
     let is_left = |it: &Named| !after.is_complete || Wanted::of_named(&[*it]).rows.is_empty();
     let then = &then.with(Faults::InHolds(then.named().iter().copied().filter(is_left).collect()));
-    let (mut groups, mut doubts) = (summary::groups(&search), summary::doubts(&search));
+    conclude(&search, first, scope, then)
+}
+
+/// Shrinks the worst failure of each group, runs the faults of `then`, and builds the answer.
+fn conclude(
+    search: &Search<'_>,
+    first: &Arc<Judged>,
+    scope: &Scope,
+    then: &Plan,
+) -> Result<Answer, RunError> {
+    let runner = search.runner;
+    let mut groups = summary::groups(search);
+    let mut doubts = summary::doubts(search);
     // The runs that a report could show, from the least fault to the largest.
     let mut shown = vec![Answer::of(first.clone(), runner.settings())];
     for group in Group::ALL {
-        shown
-            .extend(smallest(&search, search.within().filter(|it| it.group() == group).collect())?);
+        let results = search.within().filter(|it| it.group() == group).collect();
+        shown.extend(smallest(search, results)?);
     }
-    if !then.named().is_empty()
-        && first.findings.rank() != (true, Level::LosesData)
-        && !runner.is_stopped()
-    {
-        let long = long_faults(&search, first, then, *scope == Scope::Plain)?;
+    let loses_without_fault = first.findings.rank() == (true, Level::LosesData);
+    if !then.named().is_empty() && !loses_without_fault && !runner.is_stopped() {
+        let long = long_faults(search, first, then, *scope == Scope::Plain)?;
         // In real time, a plain `try` stands on these faults alone. The group `everyday` says so.
         if *scope == Scope::Plain && first.log.span.time == Time::Real {
             doubts.clear();
@@ -130,47 +145,54 @@ pub fn verdict(
         Scope::All => {}
         Scope::Cases(names) => {
             groups.clear();
-            let untried = names.iter().filter(|name| {
-                search.obstacle.is_none() && search.within().all(|it| it.attempt.row.name != **name)
-            });
-            doubts.extend(untried.map(|name| {
-                doubt(
-                    format!("`{name}` cannot happen to this program on these servers."),
-                    "Leave it out of `--faults`, or choose other servers with `--on`.",
-                )
-            }));
+            doubts.extend(names.iter().filter_map(|name| impossible_case(search, name)));
         }
     }
     let mut answer = worst_of(shown);
     if !answer.run.findings.has_failed {
         answer.doubts = doubts;
     }
-    let is_misuse = |warning: &String| {
-        first.findings.misuses.contains(warning)
-            || search.parts.iter().any(|it| it.misuses.contains(warning))
-    };
-    let mut more = summary::warnings(&search);
-    more.retain(|it| {
-        !answer.warnings.contains(it) && (answer.run.findings.misuses.is_empty() || !is_misuse(it))
-    });
-    answer.warnings.append(&mut more);
-    let extent = (!search.parts.is_empty()).then(|| summary::extent(&search));
+    answer.warnings.extend(further_warnings(search, &answer));
+    let extent = (!search.parts.is_empty()).then(|| summary::extent(search));
     let faults = search.parts.iter().map(|it| it.tried.len() as u64).sum();
     let evidence = Evidence { faults, ..first.findings.evidence.clone() };
     Ok(Answer { groups, extent, evidence, ..answer })
 }
 
-/// Returns the plan of a first run that [`verdict`] or [`after_named`] follows.
-pub fn first_plan(plan: &Plan) -> Plan {
-    Plan {
-        is_for_rounds: Wanted::of_named(plan.named()).rows.len() == plan.named().len()
-            && (plan.is_of_search() || !plan.named().is_empty()),
-        ..plan.clone()
-    }
+/// Returns a doubt if a case has no result, although nothing has hindered the search.
+fn impossible_case(search: &Search<'_>, name: &str) -> Option<Doubt> {
+    let is_untried = search.within().all(|it| it.attempt.row.name != name);
+    (search.obstacle.is_none() && is_untried).then(|| {
+        doubt(
+            format!("`{name}` cannot happen to this program on these servers."),
+            "Leave it out of `--faults`, or choose other servers with `--on`.",
+        )
+    })
 }
 
-/// Completes the answer for the faults of `--faults`. `run` has made them once, in holds. If it has passed and shows the
-/// data, rounds make them at each step. If the stock has run out, the run comes again with more.
+/// Returns the warnings of the search that an answer lacks. The misuses of one run are enough.
+fn further_warnings(search: &Search<'_>, answer: &Answer) -> Vec<String> {
+    let is_misuse = |warning: &String| {
+        search.first.findings.misuses.contains(warning)
+            || search.parts.iter().any(|it| it.misuses.contains(warning))
+    };
+    let lacks_misuses = answer.run.findings.misuses.is_empty();
+    let mut warnings = summary::warnings(search);
+    warnings.retain(|it| !answer.warnings.contains(it) && (lacks_misuses || !is_misuse(it)));
+    warnings
+}
+
+/// Returns the plan of a first run that [`verdict`] or [`after_named`] follows.
+pub fn first_plan(plan: &Plan) -> Plan {
+    let named = plan.named();
+    let can_rounds_make_all = Wanted::of_named(named).rows.len() == named.len();
+    let wants_faults = plan.is_of_search() || !named.is_empty();
+    Plan { is_for_rounds: can_rounds_make_all && wants_faults, ..plan.clone() }
+}
+
+/// Completes the answer for the faults of `--faults`. `run` has made them once, in holds. If it has
+/// passed and shows the data, rounds make them at each step. If the stock has run out, the run
+/// comes again with more.
 pub fn after_named(
     runner: &dyn Runner,
     mut run: Arc<Judged>,
@@ -179,16 +201,13 @@ pub fn after_named(
 ) -> Result<Answer, RunError> {
     let settings = runner.settings();
     let is_open = |it: &Judged| !it.findings.has_failed && !runner.is_stopped();
-    while may_restock
-        && !settings.has_verify
-        && is_open(&run)
-        && run.log.plan.stock < MOST_STOCK
-        && run.findings.inconclusive.iter().any(|it| it.reason == SOLD_OUT)
-    {
-        run = Arc::new(runner::run(
-            runner,
-            &Plan { stock: 10 * run.log.plan.stock, ..run.log.plan.clone() },
-        )?);
+    let needs_stock = |run: &Judged| {
+        let is_sold_out = run.findings.inconclusive.iter().any(|it| it.reason == SOLD_OUT);
+        is_sold_out && run.log.plan.stock < MOST_STOCK
+    };
+    while may_restock && !settings.has_verify && is_open(&run) && needs_stock(&run) {
+        let restocked = Plan { stock: 10 * run.log.plan.stock, ..run.log.plan.clone() };
+        run = Arc::new(runner::run(runner, &restocked)?);
     }
     let plan = &Plan { is_for_rounds: false, ..run.log.plan.clone() };
     if !is_open(&run) || !run.log.shows_data() || Wanted::of_named(plan.named()).rows.is_empty() {
@@ -206,10 +225,12 @@ pub fn after_named(
     verdict(runner, &Arc::new(first), (&Scope::Cases(Vec::new()), limits), plan)
 }
 
-/// Returns the first of the worst failures, with the cause of a lesser one before it. Without any, it returns the last run.
+/// Returns the first of the worst failures, with the cause of a lesser one before it.
+/// Without any, it returns the last run.
 fn worst_of(mut all: Vec<Answer>) -> Answer {
     let rank = |it: &Answer| it.run.findings.rank();
-    let (worst, first_failure) = (all.iter().map(rank).max(), all.iter().position(|it| rank(it).0));
+    let worst = all.iter().map(rank).max();
+    let first_failure = all.iter().position(|it| it.run.findings.has_failed);
     let is_worst = |it: &Answer| Some(rank(it)) == worst;
     let place = match first_failure {
         Some(_) => all.iter().position(is_worst),
@@ -235,15 +256,16 @@ fn long_delays(Answer { run, doubts, .. }: &Answer) -> GroupResult {
     GroupResult { group: Group::LongDelays, level, cause }
 }
 
-/// Runs the named faults. A plain `try` also pauses a copy just before its order, after each look at its lock, and
-/// shows a failure with one fault if that is enough.
+/// Runs the named faults. A plain `try` also pauses a copy just before its order, after each look
+/// at its lock, and shows a failure with one fault if that is enough.
 fn long_faults(
     search: &Search<'_>,
     first: &Arc<Judged>,
     then: &Plan,
     is_plain: bool,
 ) -> Result<Answer, RunError> {
-    let (runner, baseline) = (search.runner, &search.baseline);
+    let runner = search.runner;
+    let baseline = &search.baseline;
     let answer = |run| Answer::of(run, runner.settings());
     if is_plain && baseline.writes.is_some() && search.obstacle.is_none() {
         let most = match baseline.expiry {
@@ -261,11 +283,10 @@ fn long_faults(
     if !is_plain || all.log.span.time == Time::Real || search.is_decided(Group::Everyday) {
         return Ok(answer(all));
     }
-    if matches!(baseline.expiry, Expiry::After(lease) if lease <= LONGEST_LEASE)
-        && level < Level::LosesData
-        && search.obstacle.is_none()
-        && baseline.uses_shop
-    {
+    let can_outlast_lease =
+        matches!(baseline.expiry, Expiry::After(lease) if lease <= LONGEST_LEASE);
+    let can_aim_at_order = search.obstacle.is_none() && baseline.uses_shop;
+    if can_outlast_lease && can_aim_at_order && level < Level::LosesData {
         let tried = pauses_until_rival(search, sizes::reach(&PAUSE, baseline))?.tried;
         let worse =
             tried.iter().filter(|it| it.has_failed && (true, it.level()) > (has_failed, level));
@@ -314,7 +335,8 @@ pub fn smallest(
     Ok(Some(Answer { doubts: Vec::new(), ..Answer::of(run, search.runner.settings()) }))
 }
 
-/// Returns the plans with only this attempt and the user's stock, the smaller fault first. Its rivals come as before.
+/// Returns the plans with only this attempt and the user's stock, the smaller fault first.
+/// Its rivals come as before.
 fn alone(FaultResult { attempt, size, plan, .. }: &FaultResult, first: &Plan) -> Vec<Plan> {
     let Some(series) = plan.as_ref().and_then(|it| it.series()) else { return Vec::new() };
     let is_single =

@@ -166,7 +166,8 @@ fn limits_that_are_each_harmless_can_lose_data_together() {
 fn the_margin_of_a_pause_is_the_lease_less_the_work() {
     let found = margins_of(&UNFENCED.runner(), "pause");
     let pause = &found.margins[0];
-    // The toy ends a pause at its next turn, so one of just over 1.6 s takes the 1.7 s that the work leaves.
+    // The toy ends a pause at its next turn, so one of just over 1.6 s takes the 1.7 s that the
+    // work leaves.
     for margin in [pause.two_holders, pause.lost_data] {
         assert!((ms(1_601)..=ms(1_610)).contains(&margin.unwrap()), "{pause:?}");
     }
@@ -234,7 +235,8 @@ fn seeds_come_in_order_and_the_first_failure_is_shrunk() {
 #[test]
 fn the_everyday_part_of_a_sum_is_tried_only_if_the_whole_sum_does_harm() {
     for (late, is_tried, level) in [(100, false, Holds), (1_000, true, LosesData)] {
-        let (runner, mut limits) = (UNFENCED.runner(), Limits::default());
+        let runner = UNFENCED.runner();
+        let mut limits = Limits::default();
         limits.never = ROWS.iter().map(|it| it.name).collect();
         (limits.sizes.pause, limits.sizes.late_write) = (Some(ms(1_200)), Some(ms(late)));
         let answer =
@@ -337,22 +339,25 @@ fn a_warning_of_several_runs_stands_once() {
 fn the_progress_rises_to_one_total_for_the_whole_search() {
     let counts = |runner: &Scripted| {
         let parse = |status: &String| {
-            let (done, total) = status.split_once(" planned")?.0.split_once(" of ")?;
+            let (numbers, _) = status.split_once(" planned")?;
+            let (done, total) = numbers.split_once(" of ")?;
             Some((done.parse::<usize>().ok()?, total.parse::<usize>().ok()?))
         };
         let all = Vec::from_iter(runner.told.borrow().iter().filter_map(parse));
-        assert!(all.is_sorted() && all.iter().all(|it| it.1 == all[0].1), "{all:?}");
-        assert_eq!(all[0].0, 0);
-        assert_eq!(all[all.len() - 1].0, all[0].1);
+        let (done_at_first, total) = all[0];
+        assert!(all.is_sorted() && all.iter().all(|(_, it)| *it == total), "{all:?}");
+        assert_eq!(done_at_first, 0);
+        assert_eq!(all.last(), Some(&(total, total)));
         all
     };
     let runner = UNFENCED.runner();
     let faults = plain(&runner).evidence.faults;
-    assert_eq!(counts(&runner)[0].1 as u64, faults);
+    let (_, total) = counts(&runner)[0];
+    assert_eq!(total as u64, faults);
 
     let runner = UNFENCED.runner();
     margins_of(&runner, "pause late-write holder-killed");
-    assert!(counts(&runner).iter().any(|it| (1..it.1).contains(&it.0)));
+    assert!(counts(&runner).iter().any(|(done, total)| (1..*total).contains(done)));
 }
 
 #[test]

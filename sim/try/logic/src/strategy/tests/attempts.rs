@@ -187,9 +187,9 @@ fn with_an_unseen_database_a_late_write_is_a_pause_at_the_end_of_the_hold_and_af
 
 #[test]
 fn with_a_short_hold_a_part_of_a_clock_step_is_a_pause() {
-    for (step, parts) in [(600, (600, 0)), (700, (500, 200)), (8_000, (7_800, 200))] {
+    for (step, size, pause) in [(600, 600, 0), (700, 500, 200), (8_000, 7_800, 200)] {
         let it = sizes::sized(&SERVER_AHEAD, ms(step), &Moment::default(), &on_redis());
-        assert_eq!((it.size, it.slow.pause), (Some(ms(parts.0)), ms(parts.1)));
+        assert_eq!((it.size, it.slow.pause), (Some(ms(size)), ms(pause)));
     }
 }
 

@@ -1,4 +1,5 @@
-//! A replay decides which pair has lost the data. `--verify` fails for the runs that last until a given time.
+//! A replay decides which pair has lost the data.
+//! `--verify` fails for the runs that last until a given time.
 
 use crate::checkers::check;
 use crate::checkers::collision::{Collision, Mistake};

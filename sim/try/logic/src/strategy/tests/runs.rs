@@ -22,7 +22,8 @@ use crate::testing::{Scripted, at, baseline, log, ms, named, names, plan, series
 const PASSES: &str = "0 1 SET / 0 1 acquired / 1 1 released / 2 2 acquired / 3 2 released";
 const OVERLAPS: &str = "0 1 SET / 0 1 acquired / 2 2 acquired / 3 2 released";
 
-/// Returns the log of a text, in which the copies have got over the first `count` attempts of the plan.
+/// Returns the log of a text, in which the copies have got over the first `count` attempts of the
+/// plan.
 fn log_of(text: &str, plan: &Plan, count: usize) -> Log {
     let made = |(entry, attempt): (usize, &Attempt)| AttemptRecord {
         fault: Some(fencepost_world::history::FaultId(0)),
@@ -54,7 +55,8 @@ fn with_runs(
     baseline: Baseline,
     work: impl FnOnce(&mut Runs<'_>),
 ) -> CaseResults {
-    let (first, baseline) = (&plan(Faults::None), &Arc::new(baseline));
+    let first = &plan(Faults::None);
+    let baseline = &Arc::new(baseline);
     let mut runs = Runs {
         runner,
         first,
@@ -239,7 +241,8 @@ fn a_verify_that_fails_is_traced_to_the_attempt_that_has_lost_the_data() {
     );
 }
 
-/// Tries a fault of 1, 2, 4 and 8 s on a real server with a lease of 6 s. Returns the sizes whose pass does not count.
+/// Tries a fault of 1, 2, 4 and 8 s on a real server with a lease of 6 s.
+/// Returns the sizes whose pass does not count.
 fn doubted_on_real_server(row: Row, breaks: fn(&Attempt) -> bool) -> Vec<u64> {
     let runner = Scripted::new(move |_, plan| {
         log_of(if breaks(&plan.attempts()[0]) { OVERLAPS } else { PASSES }, plan, 1)
@@ -360,7 +363,8 @@ fn shrinking_ends_only_when_each_fault_is_needed() {
     assert_eq!(shrunk(&runner, &plan, Level::Overlaps, &[], 1).attempts(), &all[1..11]);
 }
 
-/// Searches a case of a program that holds its lock like this. Each run makes one attempt, and has this text.
+/// Searches a case of a program that holds its lock like this.
+/// Each run makes one attempt, and has this text.
 fn case_of(hold: &str, limits: Limits, text: fn(&Plan) -> &'static str) -> Margins {
     let runner = Scripted::new(move |_, plan| log_of(text(plan), plan, 1));
     let mut first = judged(&four(hold));
