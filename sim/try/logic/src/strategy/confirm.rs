@@ -119,12 +119,13 @@ fn without_replay(suspects: &[Pair<'_>], settings: &Settings, log: &Log) -> Opti
     let best = |all: &mut dyn Iterator<Item = &Pair<'_>>| {
         all.min_by_key(|it| it.rank()).map(|it| Collision::of_pair(*it, settings, log))
     };
+    // A round can also bring two workers into step, so that they race later.
+    // So the suspects outside of the round count too, after the likelier causes.
     best(&mut suspects.iter().filter(|it| from <= it.ends() && it.begins() <= until))
         .or_else(|| Collision::of_repeated_write(settings, log))
         .or_else(|| Collision::of_unchecked_write(from, log))
         .or_else(|| Collision::of_half_job(played?, settings, log))
         .or_else(|| Collision::of_half_order(settings, log))
-        // A round can also bring two workers into step, so that they race later.
         .or_else(|| best(&mut suspects.iter()))
         .or_else(|| Collision::of_round(played?, settings, log))
 }
