@@ -1,9 +1,13 @@
-//! Decides whether the copies have got over a round. It is the same for each fault and each form of lock.
+//! Decides whether the copies have got over a round.
+//! It is the same for each fault and each form of lock.
 //!
-//! After the faults, a job on the same item has to do its work again, on the victim and on a rival. If none does within
-//! the longest lease, and the run without faults has more of that work, the program is stuck.
+//! After the faults, a job on the same item has to do its work again, on the victim and on a rival.
+//! If none does within the longest lease, and the run without faults has more of that work, the
+//! program is stuck. A crash after `SET lock:7 NX` without an expiry does that: each later job on
+//! item 7 is refused.
 //!
-//! It cannot tell a stuck item from a sold-out one if both get the same requests, and the work may have run out.
+//! It cannot tell a stuck item from a sold-out one if both get the same requests, and the work may
+//! have run out.
 
 use fencepost_search::table::SIGTERM;
 use fencepost_world::SimTime;
@@ -13,8 +17,8 @@ use fencepost_world::judge::{Violation, ViolationKind};
 use super::findings::CheckerResult;
 use crate::bounds::LEAST_STUCK;
 use crate::lease::LONGEST_LEASE;
-use crate::log::{Job, Log, Played};
-use crate::plan::{Role, Rounds};
+use crate::log::{Exchange, Job, Log, Played};
+use crate::plan::{Role, Round, Rounds, Workload};
 use crate::settings::Settings;
 use crate::time::size_in_words;
 
@@ -40,20 +44,18 @@ pub fn check(settings: &Settings, log: &Log, rounds: &Rounds) -> CheckerResult {
 }
 
 pub fn probed(settings: &Settings, log: &Log, rounds: &Rounds, played: &Played) -> Probed {
-    let (round, jobs) = (&rounds.list[played.entry], &log.rounds.jobs);
+    let round = &rounds.list[played.entry];
+    let jobs = &log.rounds.jobs;
     let kind = &rounds.workload.kinds[round.kind];
-    let (fleet, Some(healed)) = (&rounds.workload.fleets[kind.fleet], played.healed) else {
+    let fleet = &rounds.workload.fleets[kind.fleet];
+    let Some(healed) = played.healed else {
         return Probed::Unknown;
     };
     let on_item = played.item.as_ref().map(|it| format!(" on `{it}`")).unwrap_or_default();
     let stuck = |who: &str, until: SimTime| {
         let time = size_in_words(until.saturating_since(healed));
-        Probed::Stuck(
-            until,
-            format!(
-                "{who} its work{on_item} in the {time} after the fault. Without the fault, the work goes on"
-            ),
-        )
+        let wait = format!("{who} its work{on_item} in the {time} after the fault");
+        Probed::Stuck(until, format!("{wait}. Without the fault, the work goes on"))
     };
     let unserved = played.unserved(jobs, kind);
     let has_finished = |copy: &usize| {
@@ -69,19 +71,9 @@ pub fn probed(settings: &Settings, log: &Log, rounds: &Rounds, played: &Played) 
         let later = jobs.all.iter().enumerate().skip(played.first_job);
         let first = later
             .filter(|it| played.is_served_by(*it, kind))
-            .map(|it| it.1.work.map_or(it.1.last, |it| it.1))
+            .map(|(_, job)| job.work.map_or(job.last, |it| it.at))
             .min();
-        let turn = fleet.period + kind.length;
-        let due = match settings.max_wait {
-            // A copy that ends in good order need not leave its lock to the lease.
-            Some(most) if round.row == SIGTERM => Some(healed + most + turn),
-            // Without a time-out of its own, each request waits for minutes until TCP gives up the server.
-            most if round.keeps_server_down() => {
-                let lease = rounds.workload.shortest_ttl.unwrap_or_default();
-                Some(healed + most.unwrap_or_default().max(LEAST_STUCK) + lease + 3 * turn)
-            }
-            _ => None,
-        };
+        let due = deadline(settings, round, &rounds.workload, healed);
         return first
             .filter(|it| due.is_some_and(|due| *it > due))
             .map_or(Probed::Recovered, |it| stuck("no job did", it));
@@ -93,15 +85,13 @@ pub fn probed(settings: &Settings, log: &Log, rounds: &Rounds, played: &Played) 
     let has_no_input = |copy: &usize| {
         !fleet.is_service
             && !fleet.has_leader
-            && jobs.latest(*copy).take(2).all(|it| is_empty_poll(it.1, log, rounds))
+            && jobs.latest(*copy).take(2).all(|(_, job)| is_empty_poll(job, log, rounds))
     };
+    let may_still_expire = played.ended < healed + LONGEST_LEASE;
+    if may_still_expire || !has_work || played.probed.iter().all(has_no_input) {
+        return Probed::Unknown;
+    }
     match unserved[..] {
-        _ if played.ended < healed + LONGEST_LEASE
-            || !has_work
-            || played.probed.iter().all(has_no_input) =>
-        {
-            Probed::Unknown
-        }
         [copy, ..] if is_one_served => {
             stuck(&format!("no job of copy {} did", copy + 1), played.ended)
         }
@@ -109,14 +99,37 @@ pub fn probed(settings: &Settings, log: &Log, rounds: &Rounds, played: &Played) 
     }
 }
 
-/// Whether a worker has only asked its queue. It may have dropped the messages that the lock refused.
+/// Returns the time by which the work has to go on, if the fault has a limit of its own.
+fn deadline(
+    settings: &Settings,
+    round: &Round,
+    workload: &Workload,
+    healed: SimTime,
+) -> Option<SimTime> {
+    let kind = &workload.kinds[round.kind];
+    let turn = workload.fleets[kind.fleet].period + kind.length;
+    match settings.max_wait {
+        // A copy that ends in good order need not leave its lock to the lease.
+        Some(most) if round.row == SIGTERM => Some(healed + most + turn),
+        // Without a time-out of its own, each request waits for minutes until TCP gives up the
+        // server.
+        most if round.keeps_server_down() => {
+            let lease = workload.shortest_ttl.unwrap_or_default();
+            Some(healed + most.unwrap_or_default().max(LEAST_STUCK) + lease + 3 * turn)
+        }
+        _ => None,
+    }
+}
+
+/// Whether a worker has only asked its queue.
+/// It may have dropped the messages that the lock refused.
 fn is_empty_poll(job: &Job, log: &Log, rounds: &Rounds) -> bool {
-    job.exchanges.iter().map(|it| &log.traffic.exchanges[*it]).all(|it| {
-        let is_lock = rounds.workload.roles.of(&it.request) == Role::Take;
-        !is_lock
-            && it
-                .reply
-                .as_ref()
-                .map_or(!it.request.statement.is_sql(), |it| it.count == 0 && it.error.is_none())
+    job.exchanges.iter().all(|place| {
+        let Exchange { request, reply, .. } = &log.traffic.exchanges[*place];
+        let is_empty = match reply {
+            Some(reply) => reply.count == 0 && reply.error.is_none(),
+            None => !request.statement.is_sql(),
+        };
+        rounds.workload.roles.of(request) != Role::Take && is_empty
     })
 }

@@ -1,6 +1,11 @@
 //! Divides the traffic into jobs, and says which of them have done their work.
 //!
-//! It sees no threads. So it needs a copy to work on one job at a time, which the rounds arrange for a service.
+//! A worker sends `SET lock NX`, `GET stock`, `SET stock` and `DEL lock`. That is one job with four
+//! steps. It has worked once `SET stock` has taken effect, and the next `SET lock NX` begins a new
+//! job. The job of a service begins with a request of the load.
+//!
+//! It sees no threads.
+//! So it needs a copy to work on one job at a time, which the rounds arrange for a service.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -30,8 +35,8 @@ pub struct Job {
     pub is_over: bool,
     /// The places of its exchanges.
     pub exchanges: Vec<usize>,
-    /// Each step has the place of its first exchange. A request that the job repeats at once is one step.
-    pub steps: Vec<(StepId, usize)>,
+    /// A request that the job repeats at once is one step.
+    pub steps: Vec<SentStep>,
     /// The data that it has named, each with the first time.
     pub names: BTreeMap<String, SimTime>,
     pub item: Item,
@@ -44,10 +49,42 @@ pub struct Job {
     pub first_take: Option<SimTime>,
     /// Whether its last request for a lock has not got it.
     pub is_refused: bool,
-    /// Once all writes of a kind of job have taken effect: that kind, and the time.
-    pub work: Option<(usize, SimTime)>,
+    /// `None` until all writes of a kind of job have taken effect.
+    pub work: Option<Work>,
     /// The locks that it has got and not released.
     pub locks: usize,
+}
+
+#[derive(Clone, Debug)]
+pub struct SentStep {
+    pub id: StepId,
+    /// The place of its first exchange.
+    pub exchange: usize,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub struct Work {
+    /// The place of the job's kind in the workload.
+    pub kind: usize,
+    /// When the last write of that kind took effect.
+    pub at: SimTime,
+}
+
+impl Job {
+    pub(crate) fn has_step(&self, step: &StepId) -> bool {
+        self.steps.iter().any(|it| it.id == *step)
+    }
+
+    /// Returns the place of the kind with the most writes, of those whose writes the job has made.
+    fn completed_kind(&self, workload: &Workload) -> Option<usize> {
+        let fleet = workload.fleet_of(self.copy);
+        let kinds = workload.kinds.iter().enumerate();
+        let whole = kinds.filter(|(_, it)| it.fleet == fleet && it.writes.is_subset(&self.writes));
+        // The first of equal kinds wins. It is the most frequent one.
+        let (place, _) =
+            whole.rev().max_by_key(|(_, it)| (it.writes.len(), it.takes == self.takes))?;
+        Some(place)
+    }
 }
 
 #[derive(Clone, Debug, Default)]
@@ -83,7 +120,7 @@ impl Jobs {
         self.worked
             .iter()
             .map(|it| &self.all[*it])
-            .filter(move |it| it.work.is_some_and(|it| it.0 == kind))
+            .filter(move |it| it.work.is_some_and(|it| it.kind == kind))
     }
 
     /// The process of a copy has ended, or nobody waits for its job any longer.
@@ -105,19 +142,23 @@ impl Jobs {
         self.advance(traffic, workload, now);
     }
 
-    /// Returns the step that a request would be if the copy sent it now, and whether a new job would begin with it.
+    /// Returns the step that a request would be if the copy sent it now, and whether a new job
+    /// would begin with it.
     pub fn next_step(
         &self,
         copy: usize,
-        (request, server): (&Request, &str),
-        (traffic, workload): (&Traffic, &Workload),
+        request: &Request,
+        server: &str,
+        traffic: &Traffic,
+        workload: &Workload,
         now: SimTime,
     ) -> (StepId, bool) {
-        let (shape, fleet) = (request.shape(), &workload.fleets[workload.fleet_of(copy)]);
+        let shape = request.shape();
+        let fleet = &workload.fleets[workload.fleet_of(copy)];
         let id = |nth| StepId { request: request.statement.name.clone(), shape, nth };
         let is_opening = fleet.opening == Some(shape);
         let Some(job) = self.open_job(copy) else { return (id(0), is_opening) };
-        let Some(last) = job.steps.last().map(|it| &traffic.exchanges[it.1]) else {
+        let Some(last) = job.steps.last().map(|it| &traffic.exchanges[it.exchange]) else {
             return (id(0), false);
         };
         let is_retry = last.request.shape() == shape
@@ -138,8 +179,8 @@ impl Jobs {
         if is_opening && is_turn_over && !last.lacks_script() {
             return (id(0), true);
         }
-        let earlier = job.steps.iter().rfind(|it| it.0.shape == shape);
-        (id(earlier.map_or(0, |it| it.0.nth + usize::from(!is_retry))), false)
+        let earlier = job.steps.iter().rfind(|it| it.id.shape == shape);
+        (id(earlier.map_or(0, |it| it.id.nth + usize::from(!is_retry))), false)
     }
 
     fn begin(&mut self, copy: usize, call: Option<usize>, at: SimTime) {
@@ -157,7 +198,8 @@ impl Jobs {
                 if is_answered { Some(LINK) } else { self.all[job].is_over.then_some(UNANSWERED) };
             done.zip(wait).is_some_and(|(at, wait)| at + wait < now)
         };
-        let settled = Vec::from_iter(self.open.iter().map(|it| (*it.0, *it.1)).filter(is_settled));
+        let open = self.open.iter().map(|(exchange, job)| (*exchange, *job));
+        let settled = Vec::from_iter(open.filter(is_settled));
         for (exchange, job) in settled {
             self.open.remove(&exchange);
             self.settle(traffic, workload, exchange, job);
@@ -172,7 +214,7 @@ impl Jobs {
             let ended = job
                 .call
                 .map(|it| &traffic.calls[it])
-                .and_then(|it| it.answer.map(|it| it.1).or(it.broken));
+                .and_then(|it| it.answer.map(|(_, at)| at).or(it.broken));
             job.is_over |= ended.is_some_and(|at| now > at.max(job.last) + AT_ONCE);
         }
     }
@@ -186,15 +228,17 @@ impl Jobs {
         let is_in_batch =
             last.is_some_and(|it| (it.connection, it.sent) == (exchange.connection, *sent));
         let (step, begins_job) =
-            self.next_step(*copy, (request, &exchange.server), (traffic, workload), *sent);
+            self.next_step(*copy, request, &exchange.server, traffic, workload, *sent);
         if begins_job && !is_in_batch {
             self.begin(*copy, None, *sent);
         }
         let Some(number) = self.current(*copy).filter(|it| !self.all[*it].is_over) else { return };
-        let (job, role, shape) = (&mut self.all[number], workload.roles.of(request), step.shape);
+        let job = &mut self.all[number];
+        let role = workload.roles.of(request);
+        let shape = step.shape;
         if !is_in_batch {
-            job.steps.pop_if(|it| it.0 == step);
-            job.steps.push((step, place));
+            job.steps.pop_if(|it| it.id == step);
+            job.steps.push(SentStep { id: step, exchange: place });
         }
         job.exchanges.push(place);
         self.open.insert(place, number);
@@ -220,8 +264,9 @@ impl Jobs {
     }
 
     fn settle(&mut self, traffic: &Traffic, workload: &Workload, place: usize, number: usize) {
-        let (exchange, job) = (&traffic.exchanges[place], &mut self.all[number]);
-        let (request, role) = (&exchange.request, workload.roles.of(&exchange.request));
+        let exchange @ Exchange { request, reply, .. } = &traffic.exchanges[place];
+        let job = &mut self.all[number];
+        let role = workload.roles.of(request);
         job.last = job.last.max(exchange.done.unwrap_or_default());
         if role == Role::Take && exchange.is_granted() {
             job.locks += usize::from(!exchange.ends_with_transaction());
@@ -231,34 +276,27 @@ impl Jobs {
             job.path.insert(request.shape());
         }
         // Most writes of a large batch are in its transaction.
-        if !job.has_sent_write
-            || exchange
-                .reply
-                .as_ref()
-                .is_some_and(|it| it.is_in_transaction && request.control.is_none())
-            || job.writes.contains(&request.shape())
-        {
+        let is_uncommitted =
+            reply.as_ref().is_some_and(|it| it.is_in_transaction) && request.control.is_none();
+        if !job.has_sent_write || is_uncommitted || job.writes.contains(&request.shape()) {
             return;
         }
         let settled = job.exchanges.iter().copied().filter(|it| !self.open.contains_key(it));
-        let committed =
-            traffic.committed_among(settled).into_iter().map(|it| &traffic.exchanges[it.0].request);
+        let committed = traffic
+            .committed_among(settled)
+            .into_iter()
+            .map(|(write, _)| &traffic.exchanges[write].request);
         job.writes = committed
             .filter(|it| workload.roles.of(it) == Role::Write)
             .map(Request::shape)
             .collect();
-        let fleet = workload.fleet_of(job.copy);
-        let whole = workload
-            .kinds
-            .iter()
-            .enumerate()
-            .filter(|it| it.1.fleet == fleet && it.1.writes.is_subset(&job.writes));
-        if let Some((kind, _)) =
-            whole.rev().max_by_key(|it| (it.1.writes.len(), it.1.takes == job.takes))
-            && job.work.is_none_or(|it| it.0 != kind)
-            && job.work.replace((kind, job.last)).is_none()
-        {
+        let Some(kind) = job.completed_kind(workload) else { return };
+        if job.work.is_none() {
             self.worked.push(number);
+        }
+        // A further write can turn the job into one of another kind.
+        if job.work.is_none_or(|it| it.kind != kind) {
+            job.work = Some(Work { kind, at: job.last });
         }
     }
 }

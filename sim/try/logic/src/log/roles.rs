@@ -1,9 +1,11 @@
 //! Tells the work of a program from its other writes.
 //!
-//! The work is what `--verify` reads. A write that the same copy undoes each time is no work either, whatever its form:
-//! `SET NX` and `DEL`, `SADD` and `SREM`, or `SET owner = 'me'` and `SET owner = NULL`. The first one takes, and the last one releases.
+//! The work is what `--verify` reads. A write that the same copy undoes each time is no work
+//! either, whatever its form: `SET NX` and `DEL`, `SADD` and `SREM`, or `SET owner = 'me'` and
+//! `SET owner = NULL`. The first one takes, and the last one releases.
 //!
-//! A wrong role can cost a report its mistake. Each write gets its faults and its probe under any role.
+//! A wrong role can cost a report its mistake.
+//! Each write gets its faults and its probe under any role.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,8 +21,14 @@ const EMPTY: [&str; 4] = ["", "NULL", "0", "false"];
 /// Without `NX`, these commands of Redis always succeed.
 const PLAIN_SETS: [&str; 4] = ["set", "setex", "psetex", "mset"];
 
-/// The writes of one copy to one key, or to one column of a table. Each has its shape.
-type Sequence<'l> = Vec<(u64, &'l Exchange)>;
+#[derive(Clone, Copy)]
+struct Write<'l> {
+    shape: u64,
+    exchange: &'l Exchange,
+}
+
+/// The writes of one copy to one key, or to one column of a table.
+type Sequence<'l> = Vec<Write<'l>>;
 
 impl Log {
     pub fn roles(&self) -> Roles {
@@ -30,16 +38,18 @@ impl Log {
         let is_write = |it: &&Exchange| {
             it.request.may_write() && it.request.statement.purpose == Purpose::Write
         };
-        let writes = Vec::from_iter(
-            self.traffic.exchanges.iter().filter(is_write).map(|it| (it.request.shape(), it)),
-        );
+        let writes = self.traffic.exchanges.iter().filter(is_write);
+        let writes =
+            Vec::from_iter(writes.map(|it| Write { shape: it.request.shape(), exchange: it }));
         let shapes = |test: &dyn Fn(&Exchange) -> bool| {
-            BTreeSet::from_iter(writes.iter().filter(|it| test(it.1)).map(|it| it.0))
+            BTreeSet::from_iter(writes.iter().filter(|it| test(it.exchange)).map(|it| it.shape))
         };
-        let (effective, verified) =
-            (shapes(&Exchange::has_written), shapes(&|it| self.is_verified(it)));
+        let effective = shapes(&Exchange::has_written);
+        let verified = shapes(&|it| self.is_verified(it));
         let mut roles = BTreeMap::new();
-        for sequence in sequences(&writes).into_iter().filter(|it| self.can_be_refused(it[0].1)) {
+        for sequence in
+            sequences(&writes).into_iter().filter(|it| self.can_be_refused(it[0].exchange))
+        {
             for (shape, role) in undone(&sequence, &verified) {
                 roles.entry(shape).or_insert(role);
             }
@@ -54,15 +64,16 @@ impl Log {
         let unnamed = shapes(&|it| it.request.accesses.is_empty());
         let refused =
             shapes(&|it| it.request.statement.is_sql() && it.done.is_some() && !it.has_written());
-        for (shape, _) in writes
-            .iter()
-            .filter(|it| is_work_known && !verified.contains(&it.0) && !unnamed.contains(&it.0))
-        {
+        let is_no_work =
+            |shape: &&u64| is_work_known && !verified.contains(shape) && !unnamed.contains(shape);
+        for shape in writes.iter().map(|it| &it.shape).filter(is_no_work) {
             let is_claim = refused.contains(shape) && effective.contains(shape);
             roles.entry(*shape).or_insert(if is_claim { Role::Take } else { Role::SideWrite });
         }
         let mut by_place = BTreeMap::new();
-        for (shape, write) in writes.iter().filter(|it| effective.contains(&it.0)) {
+        for Write { shape, exchange: write } in
+            writes.iter().filter(|it| effective.contains(&it.shape))
+        {
             let role = match *roles.entry(*shape).or_insert(Role::Write) {
                 Role::Take | Role::Release => Role::Renewal,
                 other => other,
@@ -74,8 +85,9 @@ impl Log {
         Roles { by_shape: roles, by_place }
     }
 
-    /// Whether a write can tell its copy that another one was first: by its answer, or by a look just before it.
-    /// A cache is set and deleted too, but its value is loaded between the look and the write.
+    /// Whether a write can tell its copy that another one was first: by its answer, or by a look
+    /// just before it. A cache is set and deleted too, but its value is loaded between the look and
+    /// the write.
     fn can_be_refused(&self, write: &Exchange) -> bool {
         let Some(access) = written(write) else { return false };
         let command = write.request.statement.name.to_lowercase();
@@ -107,40 +119,42 @@ fn written(write: &Exchange) -> Option<&Access> {
     write.request.accesses.iter().find(|it| it.is_write)
 }
 
-fn sequences<'l>(writes: &[(u64, &'l Exchange)]) -> Vec<Sequence<'l>> {
+fn sequences<'l>(writes: &[Write<'l>]) -> Vec<Sequence<'l>> {
     let mut all = BTreeMap::<_, Sequence<'_>>::new();
-    for &(shape, write) in writes.iter().filter(|it| it.1.has_written()) {
+    for &Write { shape, exchange: write } in writes.iter().filter(|it| it.exchange.has_written()) {
         let Some(access) = written(write) else { continue };
         let is_update =
             write.request.statement.is_sql() && !access.is_insert && !access.columns.is_empty();
         let columns = if is_update {
-            Vec::from_iter(access.columns.iter().map(|it| &*it.0))
+            Vec::from_iter(access.columns.iter().map(|(name, _)| name.as_str()))
         } else {
             vec![""]
         };
         for column in columns {
             all.entry((write.copy, &write.server, &access.place, column))
                 .or_default()
-                .push((shape, write));
+                .push(Write { shape, exchange: write });
         }
     }
     // A later sequence may begin with the release of a lock that its copy never had.
     let mut all = Vec::from_iter(all.into_values());
-    all.sort_by_key(|it| it[0].1.sent);
+    all.sort_by_key(|it| it[0].exchange.sent);
     all
 }
 
 /// Returns the roles in a sequence whose first write is undone again and again, or expires.
 fn undone(sequence: &Sequence<'_>, verified: &BTreeSet<u64>) -> Vec<(u64, Role)> {
-    let (take, first) = sequence[0];
-    let others = BTreeSet::from_iter(sequence.iter().map(|it| it.0).filter(|it| *it != take));
+    let Write { shape: take, exchange: first } = sequence[0];
+    let others = BTreeSet::from_iter(sequence.iter().map(|it| it.shape).filter(|it| *it != take));
     let role = |shape: u64| {
-        let own = Vec::from_iter(sequence.iter().filter(|it| it.0 == shape).map(|it| it.1));
-        let takes = sequence.iter().filter(|it| it.0 == take).count();
-        let turns = sequence.split(|it| it.0 == take).filter_map(|it| it.last());
-        let (ended, all) = (turns.clone().filter(|it| it.0 == shape).count(), turns.count());
+        let own =
+            Vec::from_iter(sequence.iter().filter(|it| it.shape == shape).map(|it| it.exchange));
+        let takes = sequence.iter().filter(|it| it.shape == take).count();
+        let turns = sequence.split(|it| it.shape == take).filter_map(|it| it.last());
+        let ended = turns.clone().filter(|it| it.shape == shape).count();
+        let ends_most_turns = 2 * ended > turns.count();
         // A leader renews many times after one take.
-        let is_last = 2 * ended > all && own.len() <= 2 * takes;
+        let is_last = ends_most_turns && own.len() <= 2 * takes;
         // `--verify` may ask the service, and name no table.
         let may_be_verified =
             verified.contains(&shape) || verified.is_empty() && first.request.statement.is_sql();
@@ -153,14 +167,15 @@ fn undone(sequence: &Sequence<'_>, verified: &BTreeSet<u64>) -> Vec<(u64, Role)>
     let mut roles = Vec::from_iter(others.into_iter().map(|it| (it, role(it))));
     let expires = written(first).is_some_and(|it| it.is_insert && it.ttl.is_some())
         && !verified.contains(&take);
-    if !expires && roles.iter().all(|it| it.1 != Role::Release) {
+    if !expires && roles.iter().all(|(_, role)| *role != Role::Release) {
         return Vec::new();
     }
     roles.push((take, Role::Take));
     roles
 }
 
-/// A debit and a credit also follow each other on one column. But they are what `--verify` reads, and their values differ.
+/// A debit and a credit also follow each other on one column.
+/// But they are what `--verify` reads, and their values differ.
 fn can_undo(take: &Exchange, later: &[&Exchange], is_verified: bool) -> bool {
     let (Some(taken), Some(undo)) = (written(take), written(later[0])) else { return false };
     if !take.request.statement.is_sql() {
@@ -168,12 +183,11 @@ fn can_undo(take: &Exchange, later: &[&Exchange], is_verified: bool) -> bool {
         let removes = ["del", "rem", "unlink"].iter().any(|it| name.contains(it));
         return !is_verified && (removes || later[0].request.is_script());
     }
-    let is_constant = undo
-        .columns
-        .iter()
-        .all(|it| it.1.as_deref().is_some_and(|it| later.len() > 1 || EMPTY.contains(&it)))
-        && later.iter().filter_map(|it| written(it)).all(|it| it.columns == undo.columns);
+    let may_mean_free = |value: &str| later.len() > 1 || EMPTY.contains(&value);
+    let is_constant =
+        undo.columns.iter().all(|(_, value)| value.as_deref().is_some_and(may_mean_free))
+            && later.iter().filter_map(|it| written(it)).all(|it| it.columns == undo.columns);
     let has_same_columns =
-        undo.columns.iter().all(|it| taken.columns.iter().any(|own| own.0 == it.0));
+        undo.columns.iter().all(|(name, _)| taken.columns.iter().any(|(own, _)| own == name));
     !undo.is_insert && has_same_columns && (is_constant || !is_verified)
 }

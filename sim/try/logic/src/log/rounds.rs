@@ -1,4 +1,10 @@
 //! What has happened in each round. It has times and jobs, and no verdict.
+//!
+//! Say that copy 1 is paused before `SET stock:7`. The jobs have met if copy 2 asks for `lock:7`
+//! during that pause, even if it is refused. A job on item 8 does not count, unless the round asks
+//! for a rival on another item. A copy has passed the probe once it works on item 7 again.
+//!
+//! It knows an item only from the requests. So a job that has named none may be on any item.
 
 use std::time::Duration;
 
@@ -17,7 +23,8 @@ pub struct RoundsRecord {
     pub longest_hold: Duration,
     /// The calls that a probe has added to those of the load.
     pub repeated_calls: Vec<usize>,
-    /// Whether a probe has waited in vain, and has ended the run. Work may then be half done, so `--verify` may fail.
+    /// Whether a probe has waited in vain, and has ended the run.
+    /// Work may then be half done, so `--verify` may fail.
     pub is_broken_off: bool,
 }
 
@@ -75,7 +82,7 @@ impl Played {
         let moves_on = job.call.is_none() && kind.count_of(&self.item) < 2;
         let is_on_item = self.may_be_on_item(job) || moves_on;
         let has_worked =
-            kind.writes.is_subset(&job.writes) && job.work.is_some_and(|it| it.1 >= healed);
+            kind.writes.is_subset(&job.writes) && job.work.is_some_and(|it| it.at >= healed);
         let may_be_sold_out = self.ran_out.is_some_and(|it| it <= job.last) && job.last >= healed;
         is_on_item && (has_worked || may_be_sold_out && has_found_nothing(job, kind))
     }
@@ -84,18 +91,21 @@ impl Played {
     pub fn unserved(&self, jobs: &Jobs, kind: &JobKind) -> Vec<usize> {
         let is_served = |copy: &usize| {
             jobs.latest(*copy)
-                .take_while(|it| it.0 >= self.first_job)
+                .take_while(|(place, _)| *place >= self.first_job)
                 .any(|it| self.is_served_by(it, kind))
         };
         let left = Vec::from_iter(self.probed.iter().copied().filter(|it| !is_served(it)));
         if self.needs_each || left.len() == self.probed.len() { left } else { Vec::new() }
     }
 
-    /// Whether the probe may have failed because the work has run out. Jobs on several items can use it up earlier than
-    /// in the run without faults.
+    /// Whether the probe may have failed because the work has run out.
+    /// Jobs on several items can use it up earlier than in the run without faults.
     pub fn may_lack_work(&self, jobs: &Jobs, kind: &JobKind, fleet: &Fleet) -> bool {
         let seems_sold_out = |copy: &usize| {
-            let mut own = jobs.latest(*copy).take_while(|it| it.0 >= self.first_job).map(|it| it.1);
+            let mut own = jobs
+                .latest(*copy)
+                .take_while(|(place, _)| *place >= self.first_job)
+                .map(|(_, job)| job);
             own.find(|it| it.is_over && self.may_be_on_item(it))
                 .is_some_and(|it| it.work.is_none() && has_found_nothing(it, kind))
         };
@@ -113,48 +123,55 @@ impl Played {
         let mut later = jobs.all[self.first_job..]
             .iter()
             .filter(|it| it.item.is_some() && it.item == self.item && Some(it.began) > self.healed);
-        later
-            .clone()
-            .all(|it| it.is_refused && !has_found_nothing(it, kind))
-            .then(|| later.next_back())?
+        let are_all_refused = later.clone().all(|it| it.is_refused && !has_found_nothing(it, kind));
+        if are_all_refused { later.next_back() } else { None }
     }
 
-    /// Whether a rival has come for the same data in time, while work was left. Only then does the round count.
+    /// Whether a rival has come for the same data in time, while work was left.
+    /// Only then does the round count.
     pub fn has_met(&self, round: &Round, jobs: &Jobs, workload: &Workload) -> bool {
         let kind = &workload.kinds[round.kind];
-        let has_other_item = kind.rivals.get(round.rival).is_some_and(|it| it.has_other_item);
-        let until = self.healed.filter(|_| round.is_delay()).unwrap_or(self.ended);
-        let worked =
-            jobs.done(round.kind).filter(|it| it.work.is_some_and(|it| it.1 >= self.began));
-        let mut worked =
-            worked.filter(|it| it.began <= self.ended && self.may_be_on_item(it)).peekable();
+        let fleet = &workload.fleets[kind.fleet];
+        // A standby need not send anything while it waits.
+        let needs_no_rival = fleet.has_leader || round.is_alone || self.job.is_none();
+        self.had_work(round, jobs)
+            && (needs_no_rival || self.has_rival_come(round, jobs, kind, fleet))
+    }
+
+    fn had_work(&self, round: &Round, jobs: &Jobs) -> bool {
+        let is_in_round =
+            |job: &Job| job.work.is_some_and(|it| it.at >= self.began) && job.began <= self.ended;
+        let mut worked = jobs
+            .done(round.kind)
+            .filter(|it| is_in_round(it) && self.may_be_on_item(it))
+            .peekable();
         // A job that is broken off may be the only one with work to do.
         let is_broken_off =
             !round.is_delay() && self.job.is_none_or(|it| jobs.all[it].work.is_none());
         let has_worked =
             worked.peek().is_some() || self.job.is_some_and(|it| jobs.all[it].work.is_some());
-        let had_work = (has_worked || is_broken_off)
-            && (!round.is_last_piece || worked.skip(1).all(|it| Some(it.began) <= self.healed));
+        // The piece was not the last one if a further job has found work after the fault.
+        let was_last_piece = || worked.skip(1).all(|it| Some(it.began) <= self.healed);
+        (has_worked || is_broken_off) && (!round.is_last_piece || was_last_piece())
+    }
+
+    fn has_rival_come(&self, round: &Round, jobs: &Jobs, kind: &JobKind, fleet: &Fleet) -> bool {
+        let has_other_item = kind.rivals.get(round.rival).is_some_and(|it| it.has_other_item);
+        let until = self.healed.filter(|_| round.is_delay()).unwrap_or(self.ended);
         // Before a worker has its item, it shares only the place from which it gets one.
         let before_item =
             kind.steps.iter().take_while(|it| !it.names_item).any(|it| it.id == round.step);
         let is_at_queue = before_item
-            && !workload.fleets[kind.fleet].is_service
+            && !fleet.is_service
             && self.rivals(jobs, !has_other_item, until).next().is_some();
-        // All jobs may share a counter of requests. A rival has to get as far as its item, or ask for a lock.
+        // All jobs may share a counter of requests.
+        // A rival has to get as far as its item, or ask for a lock.
         let is_in_time = |rival: &Job| {
             let named = rival.item.as_ref().map(|it| rival.names[it]);
             let asked = rival.first_take.is_some_and(|it| it <= until);
             before_item || asked || named.is_none_or(|it| it <= until) || !round.is_delay()
         };
-        // A standby need not send anything while it waits.
-        let has_standby = workload.fleets[kind.fleet].has_leader;
-        had_work
-            && (has_standby
-                || round.is_alone
-                || is_at_queue
-                || self.job.is_none()
-                || self.rivals(jobs, has_other_item, until).any(is_in_time))
+        is_at_queue || self.rivals(jobs, has_other_item, until).any(is_in_time)
     }
 
     /// Returns the jobs of other copies that have named the same data, no later than `until`.
@@ -164,26 +181,25 @@ impl Played {
         has_other_item: bool,
         until: SimTime,
     ) -> impl Iterator<Item = &'j Job> {
-        jobs.all[self.first_job..].iter().take_while(move |it| it.began <= until).filter(
-            move |rival| {
-                let Some(own) = self.job.map(|it| &jobs.all[it]) else { return false };
-                let has_same_data = rival
-                    .names
-                    .iter()
-                    .any(|(name, at)| *at <= until && own.names.contains_key(name));
-                let has_same_item = rival.item == self.item
-                    || self.item.is_none()
-                    || rival.item.is_none() && rival.work.is_none();
-                let is_at_work = !rival.is_over || rival.last >= own.began.min(self.began);
-                // A fault can end a job before it has named the data that it shares.
-                let is_there = has_same_data
-                    || own.work.is_none() && !rival.names.is_empty() && until == self.ended;
-                rival.copy != self.copy && is_at_work && is_there && has_same_item != has_other_item
-            },
-        )
+        let in_time = jobs.all[self.first_job..].iter().take_while(move |it| it.began <= until);
+        in_time.filter(move |rival| {
+            let Some(own) = self.job.map(|it| &jobs.all[it]) else { return false };
+            let has_same_data =
+                rival.names.iter().any(|(name, at)| *at <= until && own.names.contains_key(name));
+            let has_same_item = rival.item == self.item
+                || self.item.is_none()
+                || rival.item.is_none() && rival.work.is_none();
+            let is_at_work = !rival.is_over || rival.last >= own.began.min(self.began);
+            // A fault can end a job before it has named the data that it shares.
+            let may_have_same_data =
+                own.work.is_none() && !rival.names.is_empty() && until == self.ended;
+            let is_there = has_same_data || may_have_same_data;
+            rival.copy != self.copy && is_at_work && is_there && has_same_item != has_other_item
+        })
     }
 }
 
+/// Whether a job has ended as those do that find their item sold out.
 fn has_found_nothing(job: &Job, kind: &JobKind) -> bool {
     let is_known = kind
         .idle

@@ -1,4 +1,7 @@
 //! One fault at one step of a job, while a rival works on the same data.
+//!
+//! An example is "a pause of 1 s before `SET stock`, until the rival has finished". A round names
+//! no copy, no item and no time of the run. The scheduler picks these.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -22,7 +25,8 @@ pub struct Rounds {
     /// The run plays only so many rounds. Until then, it is the same as without this limit.
     #[serde(skip_serializing_if = "is_default")]
     pub most: Option<usize>,
-    /// A job that has begun waits for the other one for at most this long. It is within the user's limit for a pause.
+    /// A job that has begun waits for the other one for at most this long.
+    /// It is within the user's limit for a pause.
     #[serde(with = "format::time")]
     pub longest_stop: Duration,
     /// Whether that limit also holds for a worker between two jobs.
@@ -34,7 +38,8 @@ pub struct Rounds {
     /// The run holds the same jobs back, and makes no fault. It shows whether that alone does harm.
     #[serde(skip)]
     pub is_control: bool,
-    /// A probe gives up after a minute, unless its round is the first. The search then plays that round alone.
+    /// A probe gives up after a minute, unless its round is the first.
+    /// The search then plays that round alone.
     #[serde(skip)]
     pub is_hasty: bool,
     /// A saved plan measures this again.
@@ -52,7 +57,8 @@ pub struct Round {
     #[serde(with = "format::PhaseName", rename = "at")]
     pub phase: Phase,
     pub step: StepId,
-    /// The place of the job's kind in the workload, and that of the rival among the rivals of this kind.
+    /// The place of the job's kind in the workload, and that of the rival among the rivals of this
+    /// kind.
     #[serde(default, skip_serializing_if = "is_default", rename = "job")]
     pub kind: usize,
     #[serde(default, skip_serializing_if = "is_default")]
@@ -133,7 +139,8 @@ impl Round {
             || self.row == SIGTERM
     }
 
-    /// Whether the fault only takes time, so that it shows nothing unless the rival comes meanwhile.
+    /// Whether the fault only takes time, so that it shows nothing unless the rival comes
+    /// meanwhile.
     pub fn is_delay(&self) -> bool {
         matches!(self.row.act, Act::Pause | Act::LateWrite | Act::SlowDisk) && !self.ends_copy()
     }
@@ -148,7 +155,8 @@ impl Round {
         self.then != Sum::default() || !self.then_cut.is_zero()
     }
 
-    /// Returns the fault as the summary of a search counts it. `request` is the one that it has hit.
+    /// Returns the fault as the summary of a search counts it.
+    /// `request` is the one that it has hit.
     pub fn attempt(&self, request: &str) -> Attempt {
         let mut moment = Moment::default();
         request.clone_into(&mut moment.kind.request.name);
@@ -188,7 +196,8 @@ impl Round {
         }
     }
 
-    /// Whether a waiter loses only the connection of its request. It can then go on to the data, also on the same server.
+    /// Whether a waiter loses only the connection of its request.
+    /// It can then go on to the data, also on the same server.
     pub fn resets_one_connection(&self) -> bool {
         self.row.act == Act::Reset && self.hits_waiter.is_some() && self.phase == Phase::Coming
     }

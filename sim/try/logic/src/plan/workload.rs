@@ -1,7 +1,11 @@
 //! The jobs of a program, as a run without faults shows them.
 //!
-//! A job is one request of the load, or one turn of a worker's loop. Its steps are its requests to the servers.
+//! A job is one request of the load, or one turn of a worker's loop.
+//! Its steps are its requests to the servers.
 //! Its item is the first key or row that differs between jobs, and that several copies use.
+//!
+//! Two jobs that send `GET stock:7`, `SET stock:7` and `GET stock:8`, `SET stock:8` are of one
+//! kind, and have different items. Steps that only a fault brings about are not listed here.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -178,8 +182,8 @@ impl Roles {
 }
 
 impl Workload {
-    /// Returns the server that stays down for the first or a later place in the clients' list. It has only locks, since
-    /// no program can work without its data.
+    /// Returns the server that stays down for the first or a later place in the clients' list.
+    /// It has only locks, since no program can work without its data.
     pub fn server_to_stop<'s>(&self, target: Target, servers: &'s [String]) -> Option<&'s String> {
         let has_only_locks = |server: &&String| {
             let steps = || self.kinds.iter().flat_map(|it| &it.steps);
@@ -221,16 +225,19 @@ impl JobKind {
         self.steps.iter().position(|it| it.id == *step)
     }
 
-    /// Returns the place of the step at which the job comes to its lock or its item, if it may take long to get there.
+    /// Returns the place of the step at which the job comes to its lock or its item, if it may take
+    /// long to get there.
     pub fn slow_entry(&self) -> Option<usize> {
         let own = self.steps.iter().position(|it| it.names_item || it.role == Role::Take);
         own.or_else(|| self.steps.iter().position(|it| it.is_shared))
             .filter(|it| self.steps[*it].latest > SLOW_ENTRY)
     }
 
-    /// Returns the places of the writes with which the job acts on what it has read: each first write after a read or a commit.
+    /// Returns the places of the writes with which the job acts on what it has read: each first
+    /// write after a read or a commit.
     pub fn first_writes(&self) -> Vec<usize> {
-        let (mut all, mut is_first) = (Vec::new(), true);
+        let mut all = Vec::new();
+        let mut is_first = true;
         for (place, step) in self.steps.iter().enumerate() {
             if step.role == Role::Write && std::mem::take(&mut is_first) {
                 all.push(place);
@@ -253,10 +260,11 @@ impl JobKind {
 }
 
 impl Expected {
-    /// Returns what `rival` is to this job, if that has this kind. `None` if the two cannot disturb each other.
+    /// Returns what `rival` is to this job, if that has this kind.
+    /// `None` if the two cannot disturb each other.
     pub fn meets(&self, kind: usize, rival: &Self) -> Option<RivalKind> {
-        let (has_other_item, other_kind) =
-            (self.item != rival.item, rival.kind.filter(|it| *it != kind));
+        let has_other_item = self.item != rival.item;
+        let other_kind = rival.kind.filter(|it| *it != kind);
         let reads_other =
             !self.reads.is_disjoint(&rival.names) || !rival.reads.is_disjoint(&self.names);
         let can_meet = match has_other_item {

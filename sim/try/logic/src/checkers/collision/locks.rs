@@ -22,25 +22,26 @@ pub struct Held {
 }
 
 pub fn locks(settings: &Settings, log: &Log) -> Vec<Held> {
-    let (mut all, roles) = (noted(settings, log), log.roles());
-    let (exchanges, has_noted) = (&log.traffic.exchanges, !all.is_empty());
-    for (place, taking) in exchanges.iter().enumerate().filter(|it| it.1.is_granted()) {
+    let mut all = noted(settings, log);
+    let has_noted = !all.is_empty();
+    let roles = log.roles();
+    let exchanges = &log.traffic.exchanges;
+    for (place, taking) in exchanges.iter().enumerate().filter(|(_, it)| it.is_granted()) {
         let is_of_rows = taking.locks_rows();
         let Some(name) = asked(taking, Role::Take, &roles).filter(|_| is_of_rows || !has_noted)
         else {
             continue;
         };
-        let ends = |it: &&Exchange| match taking.ends_with_transaction() {
+        let is_for = |it: &Exchange, role| asked(it, role, &roles).as_ref() == Some(&name);
+        let ends = |later: &&Exchange| match taking.ends_with_transaction() {
             true => {
-                it.connection == taking.connection
-                    && it.reply.as_ref().is_none_or(|it| !it.is_in_transaction)
+                later.connection == taking.connection
+                    && later.reply.as_ref().is_none_or(|it| !it.is_in_transaction)
             }
             // A copy that asks again has lost the lock, or renews it.
             false => {
-                (it.copy, &it.server) == (taking.copy, &taking.server)
-                    && [Role::Release, Role::Take]
-                        .iter()
-                        .any(|role| asked(it, *role, &roles).as_ref() == Some(&name))
+                (later.copy, &later.server) == (taking.copy, &taking.server)
+                    && (is_for(later, Role::Release) || is_for(later, Role::Take))
             }
         };
         // Outside of a transaction, the lock of a transaction ends with its own statement.
@@ -63,31 +64,33 @@ pub fn locks(settings: &Settings, log: &Log) -> Vec<Held> {
 /// Returns the lock under which an update has run. Of several, it is one that `other` has too.
 pub fn lock_of<'h>(update: &Update<'_>, other: &Update<'_>, all: &'h [Held]) -> Option<&'h Held> {
     let during = |update: Update<'_>| {
-        let (copy, read, commit) = (update.copy(), done(update.read), update.commit.sent);
+        let copy = update.copy();
+        let read = done(update.read);
+        let commit = update.commit.sent;
         all.iter().filter(move |it| it.copy == copy && it.from <= commit && it.until >= read)
     };
     during(*update)
         .min_by_key(|own| (!during(*other).any(|it| it.name == own.name), own.is_of_rows))
 }
 
-/// Returns a later hold of the same lock, in which the write lies. Another thread of the copy may have that one.
+/// Returns a later hold of the same lock, in which the write lies.
+/// Another thread of the copy may have that one.
 pub fn second_hold<'h>(update: &Update<'_>, first: &Held, all: &'h [Held]) -> Option<&'h Held> {
-    let (copy, write) = (update.copy(), update.write.sent);
-    all.iter().find(|it| {
-        (it.copy, &it.name) == (copy, &first.name)
-            && first.from < it.from
-            && first.until <= it.from
-            && first.is_released
-            && (it.from..=it.until).contains(&write)
+    all.iter().find(|hold| {
+        let is_same_lock = hold.copy == update.copy() && hold.name == first.name;
+        let follows_release =
+            first.is_released && first.from < hold.from && first.until <= hold.from;
+        is_same_lock && follows_release && (hold.from..=hold.until).contains(&update.write.sent)
     })
 }
 
-/// Returns the holds of the lines, or of the grants of a server. Other inferred holds only stand for the work.
+/// Returns the holds of the lines, or of the grants of a server.
+/// Other inferred holds only stand for the work.
 fn noted(settings: &Settings, log: &Log) -> Vec<Held> {
-    let (history, reading) = (&log.run.history, &log.plan.reading);
-    if reading.infers_jobs
-        || reading.infers_holds && (log.lock.last.home.is_none() || !log.observations.shop.is_used)
-    {
+    let history = &log.run.history;
+    let reading = &log.plan.reading;
+    let follows_grants = log.lock.last.home.is_some() && log.observations.shop.is_used;
+    if reading.infers_jobs || reading.infers_holds && !follows_grants {
         return Vec::new();
     }
     let held = |hold: judge::Hold| {
@@ -135,11 +138,9 @@ pub fn may_have_unseen_lock(jobs: &[&Exchange], log: &Log) -> bool {
             || !request.statement.is_sql() && request.accesses.iter().any(|it| it.is_insert)
             || it.locks_rows()
     };
-    let is_refused = |it: &Exchange| {
-        (it.request.statement.is_sql() || it.is_idle_script)
-            && it.request.may_write()
-            && it.has_succeeded()
-            && !it.has_written()
+    let is_refused = |write: &Exchange| {
+        let can_refuse = write.request.statement.is_sql() || write.is_idle_script;
+        can_refuse && write.request.may_write() && write.has_succeeded() && !write.has_written()
     };
     log.observations.lines.has_any
         || !log.traffic.unreadable.is_empty()

@@ -1,4 +1,7 @@
-//! Names the mistake of a lost update by where the reads and the writes lie in the holds and the transactions.
+//! Names the mistake of a lost update by where the reads and the writes lie in the holds and the
+//! transactions.
+//!
+//! For example, `DEL lock` before `COMMIT` is an early release. A pair may fit no mistake.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ptr;
@@ -28,7 +31,8 @@ pub struct Blame<'l> {
 
 /// `None` if the log fits no mistake for certain.
 pub fn blame<'l>(pair: Pair<'l>, all: &[Held], log: &'l Log) -> Option<Blame<'l>> {
-    let (Pair { first, second }, case) = (pair, Case { log, roles: log.roles() });
+    let Pair { first, second } = pair;
+    let case = Case { log, roles: log.roles() };
     let plain = |cause, update| Some(Blame { cause, update, shown: Vec::new() });
     if let Some(found) = [second, first]
         .into_iter()
@@ -36,7 +40,7 @@ pub fn blame<'l>(pair: Pair<'l>, all: &[Held], log: &'l Log) -> Option<Blame<'l>
     {
         return Some(found);
     }
-    let sides = match (lock_of(&first, &second, all), lock_of(&second, &first, all)) {
+    let mut sides = match (lock_of(&first, &second, all), lock_of(&second, &first, all)) {
         (None, None)
             if may_have_unseen_lock(&[case.job(first), case.job(second)].concat(), log) =>
         {
@@ -51,7 +55,8 @@ pub fn blame<'l>(pair: Pair<'l>, all: &[Held], log: &'l Log) -> Option<Blame<'l>
             return plain(mistake::DIFFERENT_LOCKS, second)
                 .filter(|_| !one.is_of_rows && !other.is_of_rows);
         }
-        // Only a copy's own lines, or its whole request, show that it has not even asked for the lock.
+        // Only a copy's own lines, or its whole request, show that it has not even asked for the
+        // lock.
         (one, _) => {
             let bare = if one.is_none() { first } else { second };
             let is_certain = log.observations.lines.has_any
@@ -62,8 +67,8 @@ pub fn blame<'l>(pair: Pair<'l>, all: &[Held], log: &'l Log) -> Option<Blame<'l>
     if sides.iter().any(|(update, lock)| second_hold(update, lock, all).is_some()) {
         return None;
     }
-    let [(holder, held), (next, taken)] =
-        if sides[0].1.from <= sides[1].1.from { sides } else { [sides[1], sides[0]] };
+    sides.sort_by_key(|(_, lock)| lock.from);
+    let [(holder, held), (next, taken)] = sides;
     // A copy may print its line late.
     if done(next.read) < taken.from && log.lock.granted_reader.is_none() {
         return plain(mistake::READ_BEFORE_LOCK, next);
@@ -92,7 +97,8 @@ struct Case<'l> {
 }
 
 impl<'l> Case<'l> {
-    /// Returns the requests of an update's job until its commit. They may begin with those of jobs that were refused.
+    /// Returns the requests of an update's job until its commit.
+    /// They may begin with those of jobs that were refused.
     fn job(&self, update: Update<'l>) -> Vec<&'l Exchange> {
         let calls = self
             .log
@@ -102,7 +108,7 @@ impl<'l> Case<'l> {
             .filter(|it| it.copy == update.copy() && it.at <= update.read.sent);
         let began = calls
             .filter(|it| {
-                it.answer.map(|it| it.1).or(it.broken).is_none_or(|it| it > update.read.sent)
+                it.answer.map(|(_, at)| at).or(it.broken).is_none_or(|it| it > update.read.sent)
             })
             .map(|it| it.at)
             .min();
@@ -147,18 +153,20 @@ impl<'l> Case<'l> {
             asked(it, Role::Take, &self.roles)
                 .or_else(|| asked(it, Role::Renewal, &self.roles).filter(|_| !has_lock))
         };
-        let (mut last, mut next) = (BTreeMap::<_, BTreeMap<_, _>>::new(), None);
+        // The last request for each lock to each server.
+        let mut last = BTreeMap::<_, BTreeMap<_, _>>::new();
+        let mut next = None;
         for (lock, ask) in self.job(update).into_iter().rev().filter_map(|it| Some((name(it)?, it)))
         {
-            if next.replace(ask.sent).is_some_and(|next| done(ask) + SOON < next)
-                && !last.contains_key(&lock)
-            {
+            let is_before_rest = next.replace(ask.sent).is_some_and(|next| done(ask) + SOON < next);
+            if is_before_rest && !last.contains_key(&lock) {
                 break;
             }
             last.entry(lock).or_default().entry(&ask.server).or_insert(ask);
         }
         let has_failed = |it: &&Exchange| it.reply.is_none() || !it.is_granted();
-        // The lock may have moved to another master, so the last server has to refuse as well as most.
+        // The lock may have moved to another master, so the last server has to refuse as well as
+        // most.
         let lost = last
             .values()
             .filter(|asks| 2 * asks.values().copied().filter(has_failed).count() > asks.len());
@@ -166,11 +174,10 @@ impl<'l> Case<'l> {
             .filter_map(|asks| asks.values().copied().max_by_key(|it| it.sent))
             .find(has_failed)?;
         // A waiter can also get its lock from a message of the server.
-        (ask.request.may_write()
-            || ask.request.statement.is_sql()
-            || done(ask) + SOON >= update.read.sent
-            || !self.log.observations.lines.has_any)
-            .then(|| Blame { cause: mistake::FAILED_ACQUIRE, update, shown: vec![ask] })
+        let only_looks = !ask.request.may_write() && !ask.request.statement.is_sql();
+        let has_waited = done(ask) + SOON < update.read.sent;
+        let may_have_lock = only_looks && has_waited && self.log.observations.lines.has_any;
+        (!may_have_lock).then(|| Blame { cause: mistake::FAILED_ACQUIRE, update, shown: vec![ask] })
     }
 
     fn changes_several_rows(&self, update: Update<'l>) -> bool {
@@ -213,12 +220,10 @@ impl<'l> Case<'l> {
 
     /// Finds the release of another copy that has freed the holder's lock, after a refusal.
     fn foreign_release(&self, next: Update<'l>, held: &Held, taken: &Held) -> Option<Blame<'l>> {
-        let of_others =
-            || {
-                self.log.traffic.exchanges.iter().filter(|it| {
-                    it.copy != held.copy && (held.from..=taken.from).contains(&done(it))
-                })
-            };
+        let is_in_hold = |it: &Exchange| (held.from..=taken.from).contains(&done(it));
+        let of_others = || {
+            self.log.traffic.exchanges.iter().filter(|it| it.copy != held.copy && is_in_hold(it))
+        };
         let is_for =
             |it: &Exchange, role| asked(it, role, &self.roles).as_ref() == Some(&held.name);
         let mut releases = of_others().filter(|it| {
@@ -240,26 +245,24 @@ impl<'l> Case<'l> {
         })
     }
 
-    /// The server has given the lock to the next copy. No lease outlasts a long delay, and a token cures no short lease.
+    /// The server has given the lock to the next copy.
+    /// No lease outlasts a long delay, and a token cures no short lease.
     fn loss_of_lock(&self, holder: Update<'l>, held: &Held, taken: &Held) -> Option<Cause> {
-        let (log, lasted) = (self.log, taken.from.saturating_since(held.from));
+        let log = self.log;
+        let lasted = taken.from.saturating_since(held.from);
         let has_lease = self
             .job(holder)
             .iter()
             .any(|it| it.request.may_write() && self.roles.of(&it.request) == Role::Take);
         let is_expired =
             log.lock.last.lease().map_or(has_lease && lasted > SOON, |it| lasted >= it / 2);
-        let faults = Vec::from_iter(
-            log.run
-                .faults
-                .iter()
-                .filter(|it| {
-                    it.began_at.is_some_and(|at| at <= taken.from) && !log.is_hold_back(it)
-                })
-                .map(|it| &it.fault),
-        );
+        let begun =
+            log.run.faults.iter().filter(|it| it.began_at.is_some_and(|at| at <= taken.from));
+        let faults = Vec::from_iter(begun.filter(|it| !log.is_hold_back(it)).map(|it| &it.fault));
         // A copy may also take itself for the holder without any grant.
-        if log.lock.last.ungranted > 0 && !has_lease || !is_expired && faults.is_empty() {
+        let may_lack_grant = log.lock.last.ungranted > 0 && !has_lease;
+        let is_unexplained = !is_expired && faults.is_empty();
+        if may_lack_grant || is_unexplained {
             return None;
         }
         let is_delay =
@@ -280,18 +283,16 @@ impl<'l> Case<'l> {
 
     /// Whether the job gets a fencing token, and no write of its commit has it.
     fn ignores_token(&self, update: Update<'l>) -> bool {
-        let (job, log) = (self.job(update), self.log);
+        let job = self.job(update);
+        let log = self.log;
         if update.write.is_of_shop {
             return log.lock.last.has_tokens && !log.observations.shop.has_token_on_order;
         }
         let is_token = |name: &str| TOKENS.iter().any(|it| name.to_lowercase().contains(it));
-        let counts_up = |it: &fencepost_protocols::Access| {
-            it.is_write
-                && !it.is_insert
-                && it
-                    .columns
-                    .iter()
-                    .any(|(name, value)| value.is_none() && (is_token(name) || is_token(&it.place)))
+        let counts_up = |access: &fencepost_protocols::Access| {
+            let mut computed = access.columns.iter().filter(|(_, value)| value.is_none());
+            let is_update = access.is_write && !access.is_insert;
+            is_update && computed.any(|(name, _)| is_token(name) || is_token(&access.place))
         };
         let (before, after) =
             job.split_at(job.iter().position(|it| ptr::eq(*it, update.read)).unwrap_or_default());

@@ -105,7 +105,8 @@ pub const SKIPPED_RELEASE: Cause =
     cause(Mistake::SkippedRelease, "release the lock on every path, as in `finally`");
 pub const EXIT_WITH_LOCK: Cause = cause(
     Mistake::SkippedRelease,
-    "after SIGTERM, end the job and release the lock before the exit. Only the first process of a copy gets the signal",
+    "after SIGTERM, end the job and release the lock before the exit. \
+     Only the first process of a copy gets the signal",
 );
 pub const KILLED_WITH_LOCK: Cause = cause(
     Mistake::SkippedRelease,

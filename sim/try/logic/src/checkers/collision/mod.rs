@@ -1,12 +1,17 @@
 //! Finds the two jobs of a failure, and names their mistake.
 //!
-//! A pair in the log is only a suspect, since correct code has such pairs too. The shop, a round or a replay has to confirm it.
+//! A pair in the log is only a suspect, since correct code has such pairs too.
+//! The shop, a round or a replay has to confirm it.
 //!
 //! ```text
-//! updates   a read and the write that rests on it; pairs of them      locks   the locks under which they ran
-//! mistake   the names, and the fixes                                  lost    the mistake of a pair
-//! story     a pair, row by row                                        rows    the parts of all stories
-//! uneven    a job that has written too little or too much             stuck   a lock that stays
+//! updates   a read and the write that rests on it; pairs of them
+//! locks     the locks under which they ran
+//! mistake   the names, and the fixes
+//! lost      the mistake of a pair
+//! story     a pair, row by row
+//! rows      the parts of all stories
+//! uneven    a job that has written too little or too much
+//! stuck     a lock that stays
 //! ```
 
 mod locks;

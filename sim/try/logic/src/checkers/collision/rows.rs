@@ -29,7 +29,8 @@ pub struct Collision {
     pub summary: String,
     /// The read that has got an old value. `None` if no read is to blame.
     pub read: Option<String>,
-    /// The write that this read has missed, or else the write or the request for a lock that the summary is about.
+    /// The write that this read has missed, or else the write or the request for a lock that the
+    /// summary is about.
     pub write: String,
     pub mistake: Option<Mistake>,
     pub fix: Option<&'static str>,
@@ -70,7 +71,8 @@ pub fn last_fault(log: &Log) -> Option<Hit> {
 }
 
 impl Collision {
-    /// Each side has one of its requests, and its rows. The summary is about the request of the first one.
+    /// Each side has one of its requests, and its rows.
+    /// The summary is about the request of the first one.
     pub(super) fn of_sides(
         summary: String,
         cause: Option<Cause>,
@@ -90,7 +92,8 @@ impl Collision {
     }
 }
 
-/// A statement that has waited for a row runs after the commit that frees this row in the same instant.
+/// A statement that has waited for a row runs after the commit that frees this row in the same
+/// instant.
 pub fn ran_at(exchange: &Exchange) -> SimTime {
     done(exchange) + Duration::from_nanos((done(exchange) > exchange.sent + 2 * TICK).into())
 }
@@ -113,7 +116,7 @@ pub fn event(exchange: &Exchange) -> (SimTime, String) {
 
 /// Returns the first request of a job, and its last steps with the faults that have hit it.
 pub fn of_job<'l>(job: &Job, settings: &Settings, log: &'l Log) -> Option<(&'l Exchange, Events)> {
-    let steps = Vec::from_iter(job.steps.iter().map(|it| &log.traffic.exchanges[it.1]));
+    let steps = Vec::from_iter(job.steps.iter().map(|it| &log.traffic.exchanges[it.exchange]));
     let mut all = Vec::from_iter(
         steps[steps.len().saturating_sub(MOST_REQUESTS)..].iter().map(|it| event(it)),
     );
@@ -126,10 +129,10 @@ pub fn of_job<'l>(job: &Job, settings: &Settings, log: &'l Log) -> Option<(&'l E
 
 /// Names the copy of a request, and the request of the load that it has served then.
 pub fn side(exchange: &Exchange, log: &Log) -> String {
-    let open = log.traffic.calls.iter().filter(|it| {
-        it.copy == exchange.copy
-            && it.at <= exchange.sent
-            && it.answer.map(|it| it.1).or(it.broken).is_none_or(|it| it >= exchange.sent)
+    let open = log.traffic.calls.iter().filter(|call| {
+        let ended = call.answer.map(|(_, at)| at).or(call.broken);
+        let is_open = call.at <= exchange.sent && ended.is_none_or(|it| it >= exchange.sent);
+        call.copy == exchange.copy && is_open
     });
     let names = Vec::from_iter(open.map(|it| &it.name));
     // A copy with several threads may serve other requests meanwhile.
@@ -152,7 +155,7 @@ pub fn result(read: &Exchange, column: Option<&str>) -> String {
         (Some(value), _) => value,
         (_, Some((row, columns))) => {
             let names = columns.iter().map(String::as_str).chain(std::iter::repeat(""));
-            Vec::from_iter(names.zip(row).map(|it| shown(it.0, it.1))).join(", ")
+            Vec::from_iter(names.zip(row).map(|(name, value)| shown(name, value))).join(", ")
         }
         (_, None) if read.request.statement.is_sql() => "no row".to_owned(),
         (_, None) => "nil".to_owned(),
@@ -181,7 +184,7 @@ pub fn short_read(read: &Exchange, column: Option<&str>) -> String {
 }
 
 pub fn short_write(write: &Exchange, access: &Access, column: Option<&str>) -> String {
-    let assigned = access.columns.iter().find(|it| Some(it.0.as_str()) == column);
+    let assigned = access.columns.iter().find(|(name, _)| Some(name.as_str()) == column);
     match assigned {
         _ if write.request.text.len() <= LONG => write.request.text.clone(),
         Some((column, value)) if write.request.statement.is_sql() => {
@@ -207,17 +210,18 @@ pub fn short_write(write: &Exchange, access: &Access, column: Option<&str>) -> S
 
 /// Returns the faults that have hit a copy within a time.
 pub fn faults(copy: usize, [from, until]: [SimTime; 2], settings: &Settings, log: &Log) -> Events {
-    let own = log.run.faults.iter().filter(|it| !log.is_hold_back(it)).filter_map(|it| {
-        let (at, length) = (it.began_at?, it.fault.length.unwrap_or_default());
-        let is_own = it.fault.action.nodes().first() == Some(&settings.copies[copy].as_str());
+    let own = log.run.faults.iter().filter(|it| !log.is_hold_back(it)).filter_map(|made| {
+        let at = made.began_at?;
+        let length = made.fault.length.unwrap_or_default();
+        let is_own = made.fault.action.nodes().first() == Some(&settings.copies[copy].as_str());
         let time = size_in_words(length);
-        let words = match it.fault.action {
+        let words = match made.fault.action {
             Action::Pause { .. } => format!("(paused for {time})"),
             Action::HoldMessage { .. } => format!("(its next request is late by {time})"),
             Action::Partition(_) => format!("(cut off for {time})"),
             Action::Crash { .. } | Action::PowerLoss { .. } => "(crashed)".to_owned(),
             Action::DropConnection { .. } => "(its connections are reset)".to_owned(),
-            _ => format!("({})", fencepost_faults::in_words(it.fault.kind())),
+            _ => format!("({})", fencepost_faults::in_words(made.fault.kind())),
         };
         (is_own && at <= until && at + length >= from).then_some((at, words))
     });
@@ -246,7 +250,7 @@ pub fn rows(sides: &[Events], swapped: Option<SimTime>) -> Vec<Row> {
     let all = sides
         .iter()
         .enumerate()
-        .flat_map(|(side, it)| it.iter().map(move |it| (it.0, side, &it.1)));
+        .flat_map(|(side, events)| events.iter().map(move |(at, text)| (*at, side, text)));
     let mut all = Vec::from_iter(all);
     all.sort_by_key(|(at, side, _)| (*at, Some(*at) == swapped && *side == 0));
     all.into_iter().map(|(_, side, text)| Row { side, text: text.clone() }).collect()

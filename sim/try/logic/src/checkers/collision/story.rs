@@ -31,28 +31,29 @@ impl Collision {
             Some(Mistake::ReadBeforeLock | Mistake::OldSnapshot) => [blamed, other],
             _ => [sides[1], sides[0]],
         };
-        let events = [writer, reader].map(|it| {
-            let rival = if it.copy() == reader.copy() { writer } else { reader };
+        let events = [writer, reader].map(|update| {
+            let copy = update.copy();
+            let is_reader = copy == reader.copy();
+            let rival = if is_reader { writer } else { reader };
             // The lines of a copy may claim a lock that it has not got.
-            let is_claimed = cause == Some(mistake::FAILED_ACQUIRE) && it.copy() == blamed.copy();
-            let lock = lock_of(&it, &rival, &held)
+            let is_claimed = cause == Some(mistake::FAILED_ACQUIRE) && copy == blamed.copy();
+            let lock = lock_of(&update, &rival, &held)
                 .filter(|_| !is_claimed && cause != Some(mistake::AUTOCOMMIT));
-            let snapshot = it.snapshot.filter(|_| done(it.read) > rival.committed());
-            let mut all = events(Update { snapshot, ..it }, lock, it.copy() == reader.copy(), log);
-            all.extend(
-                lock.and_then(|lock| second_hold(&it, lock, &held))
-                    .map(|it| (it.from, format!("takes {} again", lock_name(it)))),
-            );
+            let snapshot = update.snapshot.filter(|_| done(update.read) > rival.committed());
+            let mut all = events(Update { snapshot, ..update }, lock, is_reader, log);
+            if let Some(again) = lock.and_then(|lock| second_hold(&update, lock, &held)) {
+                all.push((again.from, format!("takes {} again", lock_name(again))));
+            }
             let shown = found
                 .iter()
                 .flat_map(|it| &it.shown)
-                .filter(|own| own.copy == it.copy() && !std::ptr::eq(**own, it.read));
+                .filter(|own| own.copy == copy && !std::ptr::eq(**own, update.read));
             all.extend(shown.map(|it| event(it)));
             if found.is_none() && lock.is_none() {
-                all.extend(other_writes(it, pair.begins(), log).into_iter().map(event));
+                all.extend(other_writes(update, pair.begins(), log).into_iter().map(event));
             }
-            let from = all.iter().map(|it| it.0).fold(pair.begins(), SimTime::min);
-            all.extend(faults(it.copy(), [from, pair.ends()], settings, log));
+            let from = all.iter().map(|(at, _)| *at).fold(pair.begins(), SimTime::min);
+            all.extend(faults(copy, [from, pair.ends()], settings, log));
             all
         });
 
@@ -72,22 +73,26 @@ impl Collision {
         }
     }
 
-    /// The data was right before `since`, and `log` is a run that has only finished the work which was under way then.
+    /// The data was right before `since`, and `log` is a run that has only finished the work which
+    /// was under way then.
     pub fn of_commits(since: SimTime, log: &Log) -> Option<Self> {
-        let all = Vec::from_iter(commits(log).into_iter().filter(|it| done(it.1) >= since));
-        let (first, last) = (all.first()?, all.last()?);
-        let (write, _) = all.iter().find(|it| std::ptr::eq(it.1, last.1))?;
-        let mut writers = vec![first.0, *write];
+        let mut all = commits(log);
+        all.retain(|(_, commit)| done(commit) >= since);
+        let &(first_write, _) = all.first()?;
+        let &(_, last_commit) = all.last()?;
+        let &(write, _) = all.iter().find(|(_, commit)| std::ptr::eq(*commit, last_commit))?;
+        let mut writers = vec![first_write, write];
         writers.dedup_by_key(|it| it.copy);
-        let (keys, from) = (log.lock_keys(), all.iter().map(|it| it.0.sent).min()?);
+        let keys = log.lock_keys();
+        let from = all.iter().map(|(write, _)| write.sent).min()?;
+        let is_write = |exchange: &Exchange| {
+            exchange.request.accesses.iter().any(|it| it.is_write && !keys.contains(&*it.place))
+        };
+        let is_commit = |it: &Exchange| all.iter().any(|(_, commit)| std::ptr::eq(*commit, it));
         let events = |copy: usize| {
-            let own = log.traffic.exchanges.iter().filter(|it| {
-                let is_write =
-                    it.request.accesses.iter().any(|it| it.is_write && !keys.contains(&*it.place));
-                it.copy == copy
-                    && it.sent >= from
-                    && (is_write || all.iter().any(|known| std::ptr::eq(known.1, *it)))
-            });
+            let later =
+                log.traffic.exchanges.iter().filter(|it| it.copy == copy && it.sent >= from);
+            let own = later.filter(|it| is_write(it) || is_commit(it));
             let row = |it: &Exchange| {
                 let is_idle = it.request.accesses.iter().any(|it| it.is_write) && !it.has_written();
                 (done(it), it.request.text.clone() + if is_idle { " → no row" } else { "" })
@@ -97,7 +102,8 @@ impl Collision {
         let copies = Vec::from_iter(writers.iter().map(|it| format!("copy {}", it.copy + 1)));
         Some(Self {
             summary: format!(
-                "The data was right until {since}, and wrong once {} had ended the work of that moment.",
+                "The data was right until {since}, \
+                 and wrong once {} had ended the work of that moment.",
                 copies.join(" and ")
             ),
             read: None,
@@ -119,10 +125,12 @@ fn summary(cause: Option<Cause>, blamed: Update<'_>, other: usize) -> String {
     };
     match cause.map(|it| it.mistake) {
         _ if cause == Some(mistake::SHORT_LEASE) => format!(
-            "The lease of copy {copy} ended before its {commit}, so copy {other} got the lock and read an old value."
+            "The lease of copy {copy} ended before its {commit}, \
+             so copy {other} got the lock and read an old value."
         ),
         Some(Mistake::LockOutsideTransaction) => format!(
-            "The lock of copy {copy} ended with its own statement, since no transaction was open. So copy {other} read the same value."
+            "The lock of copy {copy} ended with its own statement, \
+             since no transaction was open. So copy {other} read the same value."
         ),
         Some(Mistake::TwoStepLock) => format!(
             "Copy {other} and copy {copy} both saw that the lock was free, and then both took it."
@@ -134,10 +142,12 @@ fn summary(cause: Option<Cause>, blamed: Update<'_>, other: usize) -> String {
             format!("A refused job released the lock of copy {other}, so copy {copy} got it too.")
         }
         Some(Mistake::UncheckedToken) => format!(
-            "Copy {copy} had lost its lock to copy {other}. Its {commit} still took effect, since it does not compare the token."
+            "Copy {copy} had lost its lock to copy {other}. Its {commit} still took effect, \
+             since it does not compare the token."
         ),
         Some(Mistake::NoLock) => format!(
-            "Copy {copy} took no lock that kept copy {other} away, so both read the same value and wrote."
+            "Copy {copy} took no lock that kept copy {other} away, \
+             so both read the same value and wrote."
         ),
         Some(Mistake::DifferentLocks) => {
             format!("Copy {other} and copy {copy} took different locks for the same data.")
@@ -152,7 +162,8 @@ fn summary(cause: Option<Cause>, blamed: Update<'_>, other: usize) -> String {
             "Copy {copy} had lost its lock to copy {other}, and its {commit} still took effect."
         ),
         Some(Mistake::OldSnapshot) => format!(
-            "Copy {copy} read from a snapshot that was older than its lock, so it missed the write of copy {other}."
+            "Copy {copy} read from a snapshot that was older than its lock, \
+             so it missed the write of copy {other}."
         ),
         _ => {
             format!("Copy {other} and copy {copy} read the same value, and both wrote.")
@@ -164,15 +175,20 @@ fn events(update: Update<'_>, lock: Option<&Held>, is_stale: bool, log: &Log) ->
     let mut all = Events::new();
     all.extend(update.snapshot.map(|it| (it.sent, format!("{} (snapshot)", short_read(it, None)))));
     all.extend(lock.map(|it| (it.from, format!("takes {}", lock_name(it)))));
-    let changed =
-        update.access.columns.iter().map(|it| it.0.as_str()).filter(|name| differs(update, name));
+    let changed = update
+        .access
+        .columns
+        .iter()
+        .map(|(name, _)| name.as_str())
+        .filter(|name| differs(update, name));
     let column = changed.min_by_key(|it| {
         (
             !log.host.verify_words.contains(*it),
             value(update.read, it).is_some_and(|it| it == "NULL"),
         )
     });
-    let (read, mark) = (short_read(update.read, column), if is_stale { "   ← stale" } else { "" });
+    let read = short_read(update.read, column);
+    let mark = if is_stale { "   ← stale" } else { "" };
     all.push((ran_at(update.read), format!("{read} → {}{mark}", result(update.read, column))));
     all.push((ran_at(update.write), short_write(update.write, update.access, column)));
     if !std::ptr::eq(update.commit, update.write) {
@@ -183,7 +199,8 @@ fn events(update: Update<'_>, lock: Option<&Held>, is_stale: bool, log: &Log) ->
     all
 }
 
-/// Returns the last write of each form that a copy has sent between `since` and its read. One of them may be its way past the lock.
+/// Returns the last write of each form that a copy has sent between `since` and its read.
+/// One of them may be its way past the lock.
 fn other_writes<'l>(update: Update<'l>, since: SimTime, log: &'l Log) -> Vec<&'l Exchange> {
     let before = log.traffic.exchanges.iter().filter(|it| {
         it.copy == update.copy()
@@ -201,7 +218,7 @@ fn lock_name(lock: &Held) -> String {
 
 /// Whether the update changes a column that it has read. An ORM also writes those that stay.
 fn differs(update: Update<'_>, column: &str) -> bool {
-    let written =
-        update.access.columns.iter().find(|it| it.0 == column).and_then(|it| it.1.as_ref());
+    let assigned = update.access.columns.iter().find(|(name, _)| name == column);
+    let written = assigned.and_then(|(_, value)| value.as_ref());
     !update.access.is_insert && value(update.read, column).is_some_and(|read| written != Some(read))
 }

@@ -1,5 +1,6 @@
 //! Tells of a lock that stays: the job that has left it, and the job that waits.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use fencepost_product::{Act, Target};
@@ -39,7 +40,8 @@ impl Collision {
             return of_dead_server(until, settings, log);
         }
         let Some(left) = Left::find(until, log) else { return of_probe(settings, log) };
-        let (Left { take, refused, .. }, (cause, what)) = (&left, left.cause(log));
+        let Left { take, refused, .. } = &left;
+        let (cause, what) = left.cause(log);
         let mut own = Vec::from_iter(
             [Some(*take), left.unanswered, left.release].into_iter().flatten().map(event),
         );
@@ -73,7 +75,8 @@ impl Collision {
 
 /// Returns the first requests of two copies after the death of a server, each with its server.
 fn of_dead_server(until: SimTime, settings: &Settings, log: &Log) -> Option<Collision> {
-    let (played, target) = (log.rounds.played.last()?, last_fault(log)?.row.target);
+    let played = log.rounds.played.last()?;
+    let target = last_fault(log)?.row.target;
     let servers = &settings.servers.facts.servers;
     let dead = log.plan.rounds()?.workload.server_to_stop(target, servers)?;
     let side = |copy: &usize| {
@@ -85,27 +88,31 @@ fn of_dead_server(until: SimTime, settings: &Settings, log: &Log) -> Option<Coll
             .clone()
             .next()
             .or_else(|| log.traffic.exchanges.iter().rfind(|it| it.copy == *copy))?;
-        let row = |it: &Exchange| (it.sent, format!("{}: {}", it.server, event(it).1));
+        let row = |exchange: &Exchange| {
+            let (_, text) = event(exchange);
+            (exchange.sent, format!("{}: {text}", exchange.server))
+        };
         Some((first, Vec::from_iter(own.take(MOST_SHOWN).filter(|it| it.sent < until).map(row))))
     };
     let mut sides = Vec::from_iter(played.probed.iter().take(2).filter_map(side));
-    sides.first_mut()?.1.insert(0, (played.began, format!("({dead} goes down)")));
+    let (_, first_events) = sides.first_mut()?;
+    first_events.insert(0, (played.began, format!("({dead} goes down)")));
     let waited = size_in_words(until.saturating_since(played.healed?));
-    sides.last_mut()?.1.push((until, format!("(no work for {waited})")));
+    let (_, last_events) = sides.last_mut()?;
+    last_events.push((until, format!("(no work for {waited})")));
     let summary = "The work stopped with one server down, although a majority was up.".to_owned();
     Some(Collision::of_sides(summary, Some(mistake::NEEDS_ALL_SERVERS), sides, log))
 }
 
 /// Returns the job of the last round and one of its probe, if no request for a lock shows.
 fn of_probe(settings: &Settings, log: &Log) -> Option<Collision> {
-    let (played, jobs, rounds) = (log.rounds.played.last()?, &log.rounds.jobs, log.plan.rounds()?);
+    let played = log.rounds.played.last()?;
+    let jobs = &log.rounds.jobs;
+    let rounds = log.plan.rounds()?;
     let unserved = played.unserved(jobs, &rounds.workload.kinds[rounds.list[played.entry].kind]);
-    let later = jobs.all.iter().rfind(|it| {
-        unserved.contains(&it.copy)
-            && it.began > played.began
-            && it.is_over
-            && it.work.is_none()
-            && !it.steps.is_empty()
+    let later = jobs.all.iter().rfind(|job| {
+        let has_tried_in_vain = job.is_over && job.work.is_none() && !job.steps.is_empty();
+        unserved.contains(&job.copy) && job.began > played.began && has_tried_in_vain
     });
     let sides = Vec::from_iter(
         [of_job(&jobs.all[played.job?], settings, log)?]
@@ -124,40 +131,56 @@ fn of_probe(settings: &Settings, log: &Log) -> Option<Collision> {
     ))
 }
 
+/// The last grant of a lock, and a later request of another job that has not got it.
+#[derive(Clone, Copy)]
+struct Wait<'l> {
+    take: &'l Exchange,
+    refused: &'l Exchange,
+    waited: Duration,
+}
+
+fn longest_wait<'l>(
+    all: &[&'l Exchange],
+    until: SimTime,
+    roles: &Roles,
+    log: &Log,
+) -> Option<Wait<'l>> {
+    let is_of_other_job = |take: &Exchange, ask: &Exchange| {
+        let mut calls = log.traffic.calls.iter().filter(|it| it.copy == ask.copy);
+        ask.copy != take.copy || calls.any(|it| take.sent < it.at && it.at <= ask.sent)
+    };
+    let mut grants = BTreeMap::new();
+    let mut longest: Option<Wait<'_>> = None;
+    for &ask in all {
+        let Some(name) = asked(ask, Role::Take, roles) else { continue };
+        let lock = (name, &ask.server);
+        if ask.is_granted() && ask.is_answered {
+            grants.insert(lock, ask);
+        } else if let Some(&take) = grants.get(&lock)
+            && is_of_other_job(take, ask)
+            && ask.done.is_some()
+        {
+            let end = if ask.is_answered { done(ask) } else { until };
+            let waited = end.saturating_since(done(take));
+            if longest.is_none_or(|it| it.waited < waited) {
+                longest = Some(Wait { take, refused: ask, waited });
+            }
+        }
+    }
+    longest
+}
+
 impl<'l> Left<'l> {
     /// Returns the lock that has been refused for the longest time since its last grant.
     fn find(until: SimTime, log: &'l Log) -> Option<Self> {
-        let (roles, all) = (
-            log.roles(),
-            Vec::from_iter(log.traffic.exchanges.iter().filter(|it| it.sent <= until)),
-        );
-        let is_granted = |it: &Exchange| it.is_granted() && it.is_answered;
-        let is_of_other_job = |take: &Exchange, ask: &Exchange| {
-            ask.copy != take.copy
-                || log
-                    .traffic
-                    .calls
-                    .iter()
-                    .any(|it| it.copy == ask.copy && take.sent < it.at && it.at <= ask.sent)
-        };
-        let (mut grants, mut longest) =
-            (std::collections::BTreeMap::new(), None::<(Duration, &Exchange, &Exchange)>);
-        for (name, ask) in all.iter().filter_map(|it| Some((asked(it, Role::Take, &roles)?, *it))) {
-            let take: Option<&Exchange> = grants.get(&(name.clone(), &ask.server)).copied();
-            match take.filter(|_| !is_granted(ask)) {
-                None => grants.extend(is_granted(ask).then_some(((name, &ask.server), ask))),
-                Some(take) if is_of_other_job(take, ask) && ask.done.is_some() => {
-                    let waited = if ask.is_answered { done(ask) } else { until }
-                        .saturating_since(done(take));
-                    longest = longest.filter(|it| it.0 >= waited).or(Some((waited, take, ask)));
-                }
-                Some(_) => {}
-            }
-        }
+        let roles = log.roles();
+        let all = Vec::from_iter(log.traffic.exchanges.iter().filter(|it| it.sent <= until));
+        let Wait { take, refused, waited } = longest_wait(&all, until, &roles, log)?;
         // A short wait is the usual work of a lock.
         let since = last_fault(log).map(|it| it.began).filter(|it| *it < until);
-        let (waited, take, refused) = longest
-            .filter(|it| since.is_none_or(|since| 2 * it.0 > until.saturating_since(since)))?;
+        if since.is_some_and(|since| 2 * waited <= until.saturating_since(since)) {
+            return None;
+        }
         let name = asked(take, Role::Take, &roles);
         let later = || {
             all.iter().copied().filter(|it| it.sent > take.sent && it.sent <= done(take) + waited)
@@ -189,7 +212,8 @@ impl<'l> Left<'l> {
     /// Whether the holder waits for an answer. After a time-out, a client closes its connection.
     fn still_waits(&self, log: &Log) -> bool {
         let Some(call) = self.unanswered else { return false };
-        let (mut client, end) = (None, done(self.take) + self.waited);
+        let mut client = None;
+        let end = done(self.take) + self.waited;
         !log.run.history.records().iter().take_while(|it| it.at < end).any(|record| {
             match record.event {
                 Event::Connecting { connection, .. } if connection == call.connection => {
@@ -204,37 +228,38 @@ impl<'l> Left<'l> {
         })
     }
 
+    /// Whether the program sets the expiry in a second request, as with `SETNX` and `EXPIRE`.
+    fn sets_expiry_later(&self, roles: &Roles, log: &Log) -> bool {
+        let take = &self.take.request;
+        let requests = log.traffic.exchanges.iter().map(|it| &it.request);
+        let of_lock = requests.filter(|it| Roles::place_of(it) == Roles::place_of(take));
+        let mut renewals = of_lock.filter(|it| roles.of(it) == Role::Renewal);
+        // The stuck item may never get that far in this run.
+        let kinds = log.plan.rounds().map_or(&[][..], |it| &it.workload.kinds);
+        let is_second_step = |it: &[JobStep]| {
+            it[0].id.shape == take.shape() && it[1].id.request.to_lowercase().contains("expire")
+        };
+        renewals.any(|renewal| renewal.accesses.iter().any(|it| it.ttl.is_some()))
+            || kinds.iter().any(|it| it.steps.windows(2).any(is_second_step))
+    }
+
     /// Returns the mistake, and what the holder has done.
     fn cause(&self, log: &Log) -> (Option<Cause>, &'static str) {
-        let (request, roles) = (&self.take.request, log.roles());
+        let request = &self.take.request;
+        let roles = log.roles();
         let hit = last_fault(log)
             .filter(|it| it.copy == self.take.copy && it.row.target == Target::Client)
             .map(|it| it.row);
         let is_dead = hit
             .is_some_and(|it| matches!(it.act, Act::Kill | Act::PowerLoss) || !it.then.is_empty());
-        let of_place = |it: &&Exchange| Roles::place_of(&it.request) == Roles::place_of(request);
-        let mut renewals = log
-            .traffic
-            .exchanges
-            .iter()
-            .filter(of_place)
-            .filter(|it| roles.of(&it.request) == Role::Renewal);
-        // The stuck item may never get that far in this run.
-        let kinds = log.plan.rounds().map_or(&[][..], |it| &it.workload.kinds);
-        let is_second_step = |it: &[JobStep]| {
-            it[0].id.shape == request.shape() && it[1].id.request.to_lowercase().contains("expire")
-        };
-        let sets_expiry_later = renewals
-            .any(|it| it.request.accesses.iter().any(|it| it.ttl.is_some()))
-            || kinds.iter().any(|it| it.steps.windows(2).any(is_second_step));
         let ttl = request.accesses.first().and_then(|it| it.ttl);
         let expires = matches!(ttl, Some(Ttl::After(it)) if it <= LONGEST_LEASE);
-        let lacks_expiry = request.may_write()
-            && !expires
-            && self.renewal.is_none()
-            && (self.waited >= LONGEST_LEASE
-                || log.lock.last.expiry == Expiry::Never
-                || !request.is_script() && !request.statement.is_sql());
+        let is_plain_command = !request.is_script() && !request.statement.is_sql();
+        let has_no_hidden_expiry = self.waited >= LONGEST_LEASE
+            || log.lock.last.expiry == Expiry::Never
+            || is_plain_command;
+        let lacks_expiry =
+            request.may_write() && !expires && self.renewal.is_none() && has_no_hidden_expiry;
         let releases_usually = roles.by_shape.values().any(|it| *it == Role::Release)
             || request.statement.is_sql()
             || expires && self.renewal.is_none();
@@ -256,7 +281,7 @@ impl<'l> Left<'l> {
             (Some(_), Some(_)) => {
                 (mistake::ENDLESS_RENEWAL, "failed to release its lock, and went on renewing it")
             }
-            _ if lacks_expiry && ttl.is_none() && sets_expiry_later => {
+            _ if lacks_expiry && ttl.is_none() && self.sets_expiry_later(&roles, log) => {
                 (mistake::LATE_EXPIRY, "took the lock, and did not get to set its expiry")
             }
             _ if lacks_expiry && hit.is_some() => {

@@ -1,8 +1,10 @@
-//! Tells of a job that has made a part of its writes, has made them twice, or has ignored that one of them failed.
+//! Tells of a job that has made a part of its writes, has made them twice, or has ignored that one
+//! of them failed.
 
 use std::collections::BTreeMap;
 use std::ptr;
 
+use fencepost_product::Act;
 use fencepost_protocols::Statement;
 use fencepost_world::SimTime;
 
@@ -20,51 +22,55 @@ pub fn is_uneven(played: &Played, log: &Log) -> bool {
     is_half || repeated(played.copy, played.began, log).is_some()
 }
 
-/// Returns the writes that the job of a round has committed, and those that a whole job has besides.
+/// Returns the writes that the job of a round has committed, and those that a whole job has
+/// besides.
 fn halves<'l>(played: &Played, log: &'l Log) -> Option<(Vec<&'l Exchange>, Vec<&'l Exchange>)> {
-    let (jobs, roles) = (&log.rounds.jobs, log.roles());
+    let jobs = &log.rounds.jobs;
+    let roles = log.roles();
     let writes = |job: &Job| {
         let committed = log.traffic.committed_among(job.exchanges.iter().copied());
         Vec::from_iter(
             committed
                 .iter()
-                .map(|it| &log.traffic.exchanges[it.0])
+                .map(|(write, _)| &log.traffic.exchanges[*write])
                 .filter(|it| matches!(roles.of(&it.request), Role::Write | Role::SideWrite)),
         )
     };
-    let (own, kind) = (&jobs.all[played.job?], log.plan.rounds()?.list[played.entry].kind);
-    let (done, mut missing) = (writes(own), writes(jobs.done(kind).find(|it| !ptr::eq(*it, own))?));
+    let own = &jobs.all[played.job?];
+    let kind = log.plan.rounds()?.list[played.entry].kind;
+    let whole = jobs.done(kind).find(|it| !ptr::eq(*it, own))?;
+    let done = writes(own);
+    let mut missing = writes(whole);
     for write in &done {
-        missing
-            .iter()
-            .position(|it| it.request.shape() == write.request.shape())
-            .map(|it| missing.remove(it));
+        let shape = write.request.shape();
+        if let Some(place) = missing.iter().position(|it| it.request.shape() == shape) {
+            missing.remove(place);
+        }
     }
     (!done.is_empty() && !missing.is_empty()).then_some((done, missing))
 }
 
-/// Returns a write and its commit at a fault, and the same two again. The copy has read nothing in between that showed the first.
+/// Returns a write and its commit at a fault, and the same two again.
+/// The copy has read nothing in between that showed the first.
 fn repeated(copy: usize, fault: SimTime, log: &Log) -> Option<[&Exchange; 4]> {
-    let own = Vec::from_iter(
-        commits(log).into_iter().filter(|it| it.0.copy == copy && done(it.1) >= fault),
-    );
-    let (first, commit) = *own.iter().find(|it| it.1.sent <= fault + AT_ONCE)?;
-    let (again, next) = *own
-        .iter()
-        .find(|it| it.0.sent > commit.sent && it.0.request.statement == first.request.statement)?;
+    let mut own = commits(log);
+    own.retain(|(write, commit)| write.copy == copy && done(commit) >= fault);
+    let (first, commit) = *own.iter().find(|(_, commit)| commit.sent <= fault + AT_ONCE)?;
+    let (again, next) = *own.iter().find(|(write, _)| {
+        write.sent > commit.sent && write.request.statement == first.request.statement
+    })?;
     let roles = log.roles();
     let mut between = log
         .traffic
         .exchanges
         .iter()
         .filter(|it| it.copy == copy && commit.sent < it.sent && it.sent < again.sent);
-    let is_same_job = !between
-        .any(|it| matches!(roles.of(&it.request), Role::Take | Role::Release) && !it.locks_rows())
-        && !log
-            .traffic
-            .calls
-            .iter()
-            .any(|it| it.copy == copy && commit.sent < it.at && it.at <= again.sent);
+    let is_for_lock = |it: &Exchange| {
+        matches!(roles.of(&it.request), Role::Take | Role::Release) && !it.locks_rows()
+    };
+    let mut calls = log.traffic.calls.iter().filter(|it| it.copy == copy);
+    let has_new_call = calls.any(|it| commit.sent < it.at && it.at <= again.sent);
+    let is_same_job = !between.any(is_for_lock) && !has_new_call;
     let is_retry = again.connection != first.connection
         && (again.request.text == first.request.text
             || !log.traffic.calls.is_empty()
@@ -75,11 +81,7 @@ fn repeated(copy: usize, fault: SimTime, log: &Log) -> Option<[&Exchange; 4]> {
 impl Collision {
     pub fn of_repeated_write(settings: &Settings, log: &Log) -> Option<Self> {
         let hit = last_fault(log).filter(|it| {
-            it.row.then.is_empty()
-                && !matches!(
-                    it.row.act,
-                    fencepost_product::Act::Kill | fencepost_product::Act::PowerLoss
-                )
+            it.row.then.is_empty() && !matches!(it.row.act, Act::Kill | Act::PowerLoss)
         })?;
         let mut all = repeated(hit.copy, hit.began, log)?.to_vec();
         all.dedup_by(|one, next| ptr::eq(*one, *next));
@@ -96,15 +98,15 @@ impl Collision {
         Some(Self::of_sides(summary, Some(mistake::REPEATED_WRITE), vec![(all[0], events)], log))
     }
 
-    /// Finds a conditional write that a rival has made fail, and whose job has then committed its next write.
+    /// Finds a conditional write that a rival has made fail, and whose job has then committed its
+    /// next write.
     pub fn of_unchecked_write(since: SimTime, log: &Log) -> Option<Self> {
-        let (all, roles) = (commits(log), log.roles());
+        let all = commits(log);
+        let roles = log.roles();
+        let has_changed_nothing =
+            |it: &Exchange| it.request.may_write() && it.has_succeeded() && !it.has_written();
         let is_refused = |it: &&Exchange| {
-            done(it) >= since
-                && it.request.may_write()
-                && it.has_succeeded()
-                && !it.has_written()
-                && roles.of(&it.request) == Role::Write
+            done(it) >= since && has_changed_nothing(it) && roles.of(&it.request) == Role::Write
         };
         log.traffic.exchanges.iter().filter(is_refused).find_map(|refused| {
             let place = |it: &Exchange| it.request.accesses.first().map(|it| it.place.clone());
@@ -113,15 +115,15 @@ impl Collision {
                 .exchanges
                 .iter()
                 .find(|it| it.connection == refused.connection && it.sent > refused.sent)?;
-            let own = all.iter().find(|it| {
-                ptr::eq(it.0, next)
+            let &(own_write, own_commit) = all.iter().find(|(write, _)| {
+                ptr::eq(*write, next)
                     && place(next) != place(refused)
                     && roles.of(&next.request) == Role::Write
             })?;
-            let rival = all.iter().rfind(|it| {
-                it.0.copy != refused.copy
-                    && done(it.1) <= done(refused)
-                    && it.0.request.data() == refused.request.data()
+            let &(rival_write, rival_commit) = all.iter().rfind(|(write, commit)| {
+                write.copy != refused.copy
+                    && done(commit) <= done(refused)
+                    && write.request.data() == refused.request.data()
             })?;
             let events = |mut requests: Vec<&Exchange>| {
                 requests.dedup_by(|one, next| ptr::eq(*one, *next));
@@ -134,8 +136,8 @@ impl Collision {
                 next.request.statement.name
             );
             let sides = vec![
-                (refused, events(vec![refused, own.0, own.1])),
-                (rival.0, events(vec![rival.0, rival.1])),
+                (refused, events(vec![refused, own_write, own_commit])),
+                (rival_write, events(vec![rival_write, rival_commit])),
             ];
             Some(Self::of_sides(summary, Some(mistake::UNCHECKED_WRITE), sides, log))
         })
@@ -153,7 +155,8 @@ impl Collision {
                 .take(MOST_SHOWN)
                 .map(|it| (played.ended, format!("(not written: {})", it.request.statement.name))),
         );
-        let (last, next) = (*done.last()?, missing[0]);
+        let last = *done.last()?;
+        let next = missing[0];
         // No transaction spans two servers, or a queue and the work on its message.
         let is_apart = last.server != next.server
             || last.request.statement.name.to_lowercase().contains("pop");
@@ -180,7 +183,8 @@ impl Collision {
         let sides =
             Vec::from_iter([own].into_iter().chain(rival.and_then(|it| of_job(it, settings, log))));
         let copies =
-            Vec::from_iter(sides.iter().map(|it| format!("copy {}", it.0.copy + 1))).join(" and ");
+            Vec::from_iter(sides.iter().map(|(first, _)| format!("copy {}", first.copy + 1)))
+                .join(" and ");
         Some(Self::of_sides(
             format!("The data was wrong after this work of {copies}."),
             None,
@@ -189,11 +193,14 @@ impl Collision {
         ))
     }
 
-    /// Returns the order of which a copy has committed only a part, if the only fault of the run has cut it off there.
+    /// Returns the order of which a copy has committed only a part, if the only fault of the run
+    /// has cut it off there.
     pub fn of_half_order(settings: &Settings, log: &Log) -> Option<Self> {
-        let ([made], baseline) = (&log.made[..], &log.plan.series()?.baseline) else { return None };
+        let baseline = &log.plan.series()?.baseline;
+        let [made] = &log.made[..] else { return None };
         let step = &log.steps[made.step];
-        let (begins, all) = (made.began + made.attempt.moment.delay, commits(log));
+        let begins = made.began + made.attempt.moment.delay;
+        let all = commits(log);
         let mut order =
             baseline.writes.as_ref().map_or_else(|| usual_writes(&all), Writes::statements);
         // The commands of a lock are no part of an order.
@@ -205,26 +212,25 @@ impl Collision {
             .map(|it| &it.request)
             .filter(|it| it.accesses.first().is_some_and(|it| keys.contains(&*it.place)));
         of_lock.for_each(|lock| order.retain(|it| **it != lock.statement));
-        let own = all
-            .iter()
-            .filter(|it| it.0.copy == step.copy && order.contains(&&it.0.request.statement));
+        let own = all.iter().filter(|(write, _)| {
+            write.copy == step.copy && order.contains(&&write.request.statement)
+        });
         let (before, after): (Vec<&(&Exchange, &Exchange)>, Vec<_>) =
-            own.partition(|it| it.1.sent <= begins);
+            own.partition(|(_, commit)| commit.sent <= begins);
         // Each whole order has each write once.
         let half = &before[before.len() - before.len().checked_rem(order.len())?..];
-        let is_rest = |it: &&(&Exchange, &Exchange)| {
-            half.iter().all(|known| known.0.request.statement != it.0.request.statement)
-        };
-        let (last, _) = half.last().filter(|_| !after.first().is_some_and(is_rest))?;
+        let is_missing =
+            |it: &Statement| half.iter().all(|(write, _)| write.request.statement != *it);
+        let goes_on = after.first().is_some_and(|(write, _)| is_missing(&write.request.statement));
+        let (last, _) = half.last().filter(|_| !goes_on)?;
         let mut events: Events = half
             .iter()
             .rev()
             .take(MOST_SHOWN)
-            .map(|it| (it.0.sent, it.0.request.text.clone()))
+            .map(|(write, _)| (write.sent, write.request.text.clone()))
             .collect();
         events.extend(faults(step.copy, [made.began, begins], settings, log));
-        let missing =
-            order.iter().find(|it| half.iter().all(|known| known.0.request.statement != ***it))?;
+        let missing = order.iter().find(|it| is_missing(it))?;
         Some(Self {
             summary: format!(
                 "Copy {} committed a part of an order, and never sent `{}`.",
@@ -244,7 +250,9 @@ impl Collision {
 /// Returns the writes that all orders of a run have, or all but one.
 fn usual_writes<'l>(commits: &[(&'l Exchange, &Exchange)]) -> Vec<&'l Statement> {
     let mut counts = BTreeMap::<_, usize>::new();
-    commits.iter().for_each(|it| *counts.entry(&it.0.request.statement).or_default() += 1);
+    for (write, _) in commits {
+        *counts.entry(&write.request.statement).or_default() += 1;
+    }
     let most = counts.values().copied().max().unwrap_or_default();
-    counts.into_iter().filter(|it| it.1 + 1 >= most).map(|it| it.0).collect()
+    counts.into_iter().filter(|(_, count)| count + 1 >= most).map(|(write, _)| write).collect()
 }

@@ -1,4 +1,7 @@
 //! Finds two copies that have read the same value, and have both written afterwards.
+//!
+//! For example, both get 10 from `GET stock`, and both send `SET stock 9`.
+//! It finds no pair in the data of an HTTP service whose bodies it cannot read.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -41,13 +44,13 @@ impl Update<'_> {
         seen(self).is_some() && seen(self) == seen(other)
     }
 
-    /// Whether it has missed an update of the same row, although the two reads differ: by a `JOIN`, a token or their columns.
+    /// Whether it has missed an update of the same row, although the two reads differ: by a `JOIN`,
+    /// a token or their columns.
     fn undoes(&self, earlier: &Self) -> bool {
-        let (own, other) = (self.access, earlier.access);
-        let has_same_column =
-            own.columns.iter().any(|it| other.columns.iter().any(|other| other.0 == it.0));
-        let is_same_row =
-            !own.is_insert && !other.is_insert && own.filter == other.filter && has_same_column;
+        let own = self.access;
+        let other = earlier.access;
+        let are_updates = !own.is_insert && !other.is_insert;
+        let is_same_row = are_updates && own.filter == other.filter && share_column(own, other);
         let rests_on_read = self.overwrites() || self.read.request.accesses.len() > 1;
         is_same_row
             && rests_on_read
@@ -55,7 +58,8 @@ impl Update<'_> {
             && done(self.read) < earlier.committed()
     }
 
-    /// Whether it sets a value that the program has computed. The server computes `n = n - 1` from the newest row.
+    /// Whether it sets a value that the program has computed.
+    /// The server computes `n = n - 1` from the newest row.
     fn overwrites(&self) -> bool {
         let is_number_from_read = |(column, written): &(String, Option<String>)| {
             let read = value(self.read, column);
@@ -63,8 +67,8 @@ impl Update<'_> {
                 .is_some_and(|(read, it)| read != it && it.parse::<i64>().is_ok())
         };
         let columns = &self.access.columns;
-        !self.access.is_insert
-            && (columns.iter().all(|it| it.1.is_some()) || columns.iter().any(is_number_from_read))
+        let has_all_values = columns.iter().all(|(_, value)| value.is_some());
+        !self.access.is_insert && (has_all_values || columns.iter().any(is_number_from_read))
     }
 }
 
@@ -105,7 +109,8 @@ impl Pair<'_> {
     }
 }
 
-/// Returns each write of data that has taken effect, with the request that has committed it. They are in that order.
+/// Returns each write of data that has taken effect, with the request that has committed it.
+/// They are in that order.
 pub fn commits(log: &Log) -> Vec<(&Exchange, &Exchange)> {
     committed(log)
         .into_iter()
@@ -114,7 +119,8 @@ pub fn commits(log: &Log) -> Vec<(&Exchange, &Exchange)> {
 }
 
 fn committed(log: &Log) -> Vec<(usize, &Exchange)> {
-    let (mut all, keys) = (log.traffic.committed(), log.lock_keys());
+    let mut all = log.traffic.committed();
+    let keys = log.lock_keys();
     let roles = log.roles();
     all.retain(|(place, _)| {
         let Exchange { request, reply, .. } = &log.traffic.exchanges[*place];
@@ -131,7 +137,8 @@ fn committed(log: &Log) -> Vec<(usize, &Exchange)> {
 
 /// Returns all pairs in the order of their ends.
 pub fn pairs(log: &Log) -> Vec<Pair<'_>> {
-    let (mut all, mut by_place) = (Vec::new(), BTreeMap::<_, Vec<Update<'_>>>::new());
+    let mut all = Vec::new();
+    let mut by_place = BTreeMap::<_, Vec<Update<'_>>>::new();
     let keys = log.lock_keys();
     for (write, commit) in committed(log) {
         for second in updates(log, &keys, write, commit) {
@@ -161,22 +168,14 @@ fn updates<'l>(
     place: usize,
     commit: &'l Exchange,
 ) -> Vec<Update<'l>> {
-    let (write, mut all) = (&log.traffic.exchanges[place], Vec::<Update<'_>>::new());
+    let write = &log.traffic.exchanges[place];
+    let mut all = Vec::<Update<'_>>::new();
     let own = |until: usize| {
         let earlier = log.traffic.exchanges[..until].iter().enumerate().rev();
-        earlier.filter(|it| it.1.copy == write.copy).take(MOST_EARLIER)
+        earlier.filter(|(_, it)| it.copy == write.copy).take(MOST_EARLIER)
     };
-    // The same statement for the same row has ended the last job of this connection.
-    let job = own(place).take_while(|(_, it)| {
-        let is_other_row = !write.request.accesses.iter().any(|it| it.is_insert)
-            && it.request.accesses.first().zip(write.request.accesses.first()).is_some_and(
-                |(one, other)| one.place != other.place || !may_be_same_rows(one, other),
-            );
-        it.connection != write.connection
-            || it.request.statement != write.request.statement
-            || is_other_row
-    });
-    for (at, read) in job.filter(|it| it.1.has_succeeded()) {
+    let job = own(place).take_while(|(_, earlier)| !ends_last_job(earlier, write));
+    for (at, read) in job.filter(|(_, it)| it.has_succeeded()) {
         let mut written = write.request.accesses.iter().filter(|it| {
             it.is_write && (write.request.statement.is_sql() || !keys.contains(&*it.place))
         });
@@ -185,7 +184,7 @@ fn updates<'l>(
         let is_new = all.iter().all(|it| it.read.request.statement != read.request.statement);
         if let Some(access) = access.filter(|_| is_new) {
             let is_open = |it: &Exchange| it.reply.as_ref().is_some_and(|it| it.is_in_transaction);
-            let before = own(at).map(|it| it.1).filter(|it| it.connection == read.connection);
+            let before = own(at).map(|(_, it)| it).filter(|it| it.connection == read.connection);
             let reads = before
                 .take_while(|it| is_open(it) && is_open(read))
                 .filter(|it| takes_snapshot(it));
@@ -198,29 +197,45 @@ fn updates<'l>(
             });
         }
     }
-    // A new row changes a read of its own table for sure, and a join only if the other table has a partner.
+    // A new row changes a read of its own table for sure, and a join only if the other table has a
+    // partner.
     all.sort_by_key(|it| it.access.is_insert && it.read.request.accesses.len() > 1);
     all
 }
 
-/// A read that locks its rows sees the newest ones. PostgreSQL takes its snapshot before it waits for an advisory lock.
+/// The same statement for the same row has ended the last job of this connection.
+fn ends_last_job(earlier: &Exchange, write: &Exchange) -> bool {
+    let is_insert = write.request.accesses.iter().any(|it| it.is_insert);
+    let accesses = earlier.request.accesses.first().zip(write.request.accesses.first());
+    let is_same_row = accesses
+        .is_none_or(|(one, other)| one.place == other.place && may_be_same_rows(one, other));
+    earlier.connection == write.connection
+        && earlier.request.statement == write.request.statement
+        && (is_insert || is_same_row)
+}
+
+/// A read that locks its rows sees the newest ones.
+/// PostgreSQL takes its snapshot before it waits for an advisory lock.
 fn takes_snapshot(exchange: &Exchange) -> bool {
     exchange.request.accesses.iter().any(|it| !it.is_write && !it.locks_rows)
         || exchange.request.locks.iter().any(|it| it.function.starts_with("pg_"))
 }
 
 fn is_changed_by(read: &Access, write: &Access) -> bool {
-    let is_any = |it: &Access| it.columns.is_empty() || it.columns.iter().any(|it| it.0 == "*");
-    let has_same_column =
-        write.columns.iter().any(|written| read.columns.iter().any(|it| it.0 == written.0));
+    let is_any =
+        |it: &Access| it.columns.is_empty() || it.columns.iter().any(|(name, _)| name == "*");
     !read.is_write
         && read.place == write.place
         && may_be_same_rows(read, write)
-        && (write.is_insert || is_any(read) || is_any(write) || has_same_column)
+        && (write.is_insert || is_any(read) || is_any(write) || share_column(write, read))
+}
+
+fn share_column(one: &Access, other: &Access) -> bool {
+    one.columns.iter().any(|(name, _)| other.columns.iter().any(|(other, _)| other == name))
 }
 
 fn may_be_same_rows(one: &Access, other: &Access) -> bool {
-    one.filter
-        .iter()
-        .all(|one| other.filter.iter().all(|other| one.0 != other.0 || one.1 == other.1))
+    one.filter.iter().all(|(column, value)| {
+        other.filter.iter().all(|(name, other_value)| name != column || other_value == value)
+    })
 }

@@ -1,4 +1,8 @@
-//! The two jobs of the round that is under way: which of them waits, and which request the fault hits.
+//! The two jobs of the current round: which of them waits, and which request the fault hits.
+//!
+//! A rival usually starts when the fault begins. One that needs 2 s to get to `SET lock NX` would
+//! miss a pause of 1 s. So such a request starts together with the job, and waits before that step.
+//! A job can be stopped only before a request, and only for a limited time.
 
 use std::time::Duration;
 
@@ -16,19 +20,46 @@ pub struct Current {
     pub pair: Pair,
     pub first_job: usize,
     pub has_rival_begun: bool,
-    /// The step before which a slow request waits that was passed on together with the job, and for how long at most.
-    pub entry_of_rival: Option<(StepId, Duration)>,
-    /// The request before which the job waits while its rival gets the fault, and since when.
-    pub holder: Option<(Hit, SimTime)>,
+    pub entry_of_rival: Option<SlowEntry>,
+    /// `None` until the job has come to the step of the round.
+    pub holder: Option<Holder>,
+}
+
+/// The step before which a slow request waits that was passed on together with the job.
+pub struct SlowEntry {
+    pub step: StepId,
+    pub longest_wait: Duration,
+}
+
+/// The job at the step of the round. It waits there if its rival gets the fault.
+#[derive(Clone)]
+pub struct Holder {
+    pub hit: Hit,
+    pub since: SimTime,
 }
 
 impl Current {
+    /// Returns the copies of which one becomes the victim.
+    pub fn candidates(&self) -> &[usize] {
+        if self.pair.victim.is_some() { self.pair.victim.as_slice() } else { &self.pair.rivals }
+    }
+
+    /// Makes a candidate the victim, if it is at the step of the round now.
+    pub fn find_holder(&mut self, round: &Round, turn: &Turn<'_>) {
+        let phase = if round.hits_waiter.is_some() { Phase::BeforeSending } else { round.phase };
+        let is_wanted = |_, step: &StepId| *step == round.step;
+        if let Some(hit) = find_hit(self.candidates(), phase, &is_wanted, turn) {
+            self.pair.victim = Some(hit.copy);
+            self.pair.rivals.retain(|it| *it != hit.copy);
+            self.holder = Some(Holder { hit, since: turn.now });
+        }
+    }
+
     pub fn let_rival_begin(&mut self, turn: &mut Turn<'_>) {
-        if !std::mem::replace(&mut self.has_rival_begun, true) && self.entry_of_rival.is_none() {
-            self.pair
-                .requests
-                .into_iter()
-                .for_each(|[_, rival]| turn.send(Command::Forward(rival)));
+        let is_passed_on = self.has_rival_begun || self.entry_of_rival.is_some();
+        self.has_rival_begun = true;
+        if !is_passed_on && let Some([_, rival]) = self.pair.requests {
+            turn.send(Command::Forward(rival));
         }
     }
 
@@ -42,14 +73,14 @@ impl Current {
         }
     }
 
-    /// Keeps the job before its data until a slow rival is there too. Returns whether it still waits.
+    /// Keeps the job before its data until a slow rival is there too.
+    /// Returns whether it still waits.
     pub fn awaits_slow_rival(&self, turn: &mut Turn<'_>) -> bool {
-        let Some((entry, _)) = self.entry_of_rival.as_ref().filter(|_| self.holder.is_none())
-        else {
+        let Some(entry) = self.entry_of_rival.as_ref().filter(|_| self.holder.is_none()) else {
             return false;
         };
         let is_on_way = |rival: &usize| {
-            turn.jobs().open_job(*rival).is_some_and(|it| it.steps.iter().all(|it| it.0 != *entry))
+            turn.jobs().open_job(*rival).is_some_and(|it| !it.has_step(&entry.step))
         };
         self.pair.rivals.iter().any(is_on_way)
             && !self.hold_at_entry(&self.pair.rivals, turn)
@@ -57,15 +88,16 @@ impl Current {
     }
 
     fn hold_at_entry(&self, copies: &[usize], turn: &mut Turn<'_>) -> bool {
-        let Some((entry, longest)) = &self.entry_of_rival else { return false };
+        let Some(entry) = &self.entry_of_rival else { return false };
         let next =
-            turn.next.iter().find(|it| copies.contains(&it.unsent.copy) && it.step == *entry);
-        next.is_some_and(|it| turn.hold_back(it.unsent, *longest))
+            turn.next.iter().find(|it| copies.contains(&it.unsent.copy) && it.step == entry.step);
+        next.is_some_and(|it| turn.hold_back(it.unsent, entry.longest_wait))
     }
 
-    /// Keeps the job in the middle of its work while its rival gets the fault. Returns whether it still waits.
+    /// Keeps the job in the middle of its work while its rival gets the fault.
+    /// Returns whether it still waits.
     pub fn stop_holder(&self, turn: &mut Turn<'_>) -> bool {
-        let id = self.holder.as_ref().and_then(|it| it.0.unsent);
+        let id = self.holder.as_ref().and_then(|it| it.hit.unsent);
         turn.view
             .unsent
             .iter()
@@ -74,18 +106,19 @@ impl Current {
     }
 }
 
-/// Returns the request of one of these copies that is in this phase now, if `is_it` accepts its step.
+/// Returns the request of one of these copies that is in this phase now, if `is_wanted` accepts its
+/// step.
 pub fn find_hit(
     copies: &[usize],
     phase: Phase,
-    is_it: &dyn Fn(usize, &StepId) -> bool,
+    is_wanted: &dyn Fn(usize, &StepId) -> bool,
     turn: &Turn<'_>,
 ) -> Option<Hit> {
     if phase == Phase::BeforeSending {
         let Next { unsent, step, begins_job } = turn
             .next
             .iter()
-            .find(|it| copies.contains(&it.unsent.copy) && is_it(it.unsent.copy, &it.step))?;
+            .find(|it| copies.contains(&it.unsent.copy) && is_wanted(it.unsent.copy, &it.step))?;
         let job = turn.jobs().current(unsent.copy).filter(|_| !begins_job);
         return Some(Hit {
             copy: unsent.copy,
@@ -99,14 +132,16 @@ pub fn find_hit(
     copies.iter().find_map(|&copy| {
         let job = turn.jobs().open_job(copy)?;
         // A client may ask several servers at once.
-        let steps = job.steps.iter().rev().map(|it| (&it.0, &turn.view.traffic.exchanges[it.1]));
+        let mut steps =
+            job.steps.iter().rev().map(|it| (&it.id, &turn.view.traffic.exchanges[it.exchange]));
         let is_now = |exchange: &Exchange| match phase {
             Phase::Sent => exchange.sent == turn.now && exchange.done.is_none(),
             _ => {
                 exchange.is_answered && exchange.done == Some(turn.now) && !exchange.lacks_script()
             }
         };
-        let (step, exchange) = steps.filter(|it| is_now(it.1)).find(|it| is_it(copy, it.0))?;
+        let (step, exchange) =
+            steps.find(|(step, exchange)| is_now(exchange) && is_wanted(copy, step))?;
         Some(Hit {
             copy,
             server: exchange.server.clone(),

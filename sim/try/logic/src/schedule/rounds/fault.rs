@@ -1,4 +1,11 @@
 //! Makes the faults of one round, one after the other, and lets the rival come meanwhile.
+//!
+//! A round becomes a queue of effects, each with its longest time. A pause of 10 minutes is `Pause`
+//! and then `Rest`. If the lease ends after 30 s and a rival does its work, the pause ends there.
+//! `Rest` then gives the job the time for its write.
+//!
+//! It does not judge the result. A clock step, a lost host and a dead server last through the
+//! probe, so the caller has to end them.
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -15,7 +22,7 @@ use tracing::debug;
 use super::service::Supply;
 use super::turn::{Pair, Turn};
 use crate::bounds::GRACE;
-use crate::log::{Job, Played};
+use crate::log::{Exchange, Job, Played};
 use crate::plan::{Order, Role, Round};
 use crate::schedule::injected::COPY_RESTARTS_AFTER;
 use crate::schedule::view::{Command, ORDER, Process};
@@ -75,7 +82,8 @@ pub struct Faults {
 
 impl Faults {
     pub fn new(round: &Round, hit: Hit, turn: &Turn<'_>) -> Self {
-        let (rest, zero) = (turn.kind(round).length + EVERYDAY, Duration::ZERO);
+        let rest = turn.kind(round).length + EVERYDAY;
+        let zero = Duration::ZERO;
         let first = match round.row.act {
             _ if round.order == Order::Abreast => (Effect::Abreast, 2 * rest),
             _ if round.row == SIGTERM => (Effect::Sigterm, GRACE),
@@ -86,10 +94,11 @@ impl Faults {
             Act::LateWrite => (Effect::Late, round.size),
             Act::Cut | Act::CutFromServers => (Effect::Cut, round.size),
             Act::SlowDisk => (Effect::SlowDisk, round.size),
-            Act::SlowMessage => (
-                Effect::SlowMessages,
-                round.size.saturating_mul(2 * turn.kind(round).steps.len() as u32),
-            ),
+            Act::SlowMessage => {
+                // Each step has a request and an answer.
+                let messages = 2 * turn.kind(round).steps.len() as u32;
+                (Effect::SlowMessages, round.size.saturating_mul(messages))
+            }
             Act::Reset => (Effect::Reset, zero),
             Act::Kill => (Effect::Crash, zero),
             Act::PowerLoss => (Effect::HostLost, zero),
@@ -106,10 +115,11 @@ impl Faults {
             (Effect::Cut, round.then_cut),
             (Effect::SplitVote, round.split_vote),
         ];
-        let mut effects = VecDeque::from_iter(
-            [first].into_iter().chain(later.into_iter().filter(|it| !it.1.is_zero())),
-        );
-        effects.retain(|_| !turn.plan.is_control);
+        let mut effects = VecDeque::new();
+        if !turn.plan.is_control {
+            effects.push_back(first);
+            effects.extend(later.into_iter().filter(|(_, length)| !length.is_zero()));
+        }
         effects.push_back((Effect::Rest, rest));
         Self {
             hit,
@@ -141,8 +151,9 @@ impl Faults {
         }
         while let Some(&(effect, length)) = self.effects.front() {
             if self.since.is_none() {
-                debug!(at = %turn.now, copy = self.hit.copy + 1, ?effect, ?length, "a fault begins");
-                self.begin((effect, length), round, turn);
+                let copy = self.hit.copy + 1;
+                debug!(at = %turn.now, copy, ?effect, ?length, "a fault begins");
+                self.begin(effect, length, round, turn);
             }
             let since = *self.since.get_or_insert(turn.now);
             if self.lasts(effect, round, pair, played, turn) && !turn.is_past(since + length) {
@@ -158,29 +169,41 @@ impl Faults {
             }
             if effect == Effect::Sigterm {
                 // A new copy takes the place of the old one, however that has ended.
-                self.begin((Effect::Crash, length), round, turn);
+                self.begin(Effect::Crash, length, round, turn);
             }
-            self.current.take().into_iter().for_each(|it| turn.commands.end(it));
-            (self.since, _) = (None, self.effects.pop_front());
-            let is_rest = self.effects.front().is_some_and(|it| it.0 == Effect::Rest);
-            if is_rest && turn.waits.requests.remove(&self.hit.unsent.unwrap_or(u64::MAX)) {
-                turn.waits.copies.remove(&self.hit.copy);
-            }
-            played.healed = played.healed.or(is_rest.then_some(turn.now));
+            self.end_effect(played, turn);
         }
         played.healed.get_or_insert(turn.now);
         true
     }
 
-    fn begin(&mut self, (effect, length): (Effect, Duration), round: &Round, turn: &mut Turn<'_>) {
-        let (settings, Hit { copy, server, unsent, .. }) = (turn.settings, &self.hit);
+    /// Ends the first of the effects. The job goes on once no fault is left.
+    fn end_effect(&mut self, played: &mut Played, turn: &mut Turn<'_>) {
+        if let Some(fault) = self.current.take() {
+            turn.commands.end(fault);
+        }
+        self.since = None;
+        self.effects.pop_front();
+        if let Some((Effect::Rest, _)) = self.effects.front() {
+            let was_held = self.hit.unsent.is_some_and(|it| turn.waits.requests.remove(&it));
+            if was_held {
+                turn.waits.copies.remove(&self.hit.copy);
+            }
+            played.healed.get_or_insert(turn.now);
+        }
+    }
+
+    fn begin(&mut self, effect: Effect, length: Duration, round: &Round, turn: &mut Turn<'_>) {
+        let settings = turn.settings;
+        let Hit { copy, server, unsent, .. } = &self.hit;
         let node = settings.copies[*copy].clone();
         let servers = [&settings.servers.facts.servers[..], &settings.servers.real].concat();
         let apart = |other: Vec<String>| Groups { one: vec![node.clone()], other };
         let mut begin = |length, action| turn.commands.begin(fault(Duration::ZERO, length, action));
         let late =
             |message| Action::HoldMessage { from: node.clone(), to: server.clone(), message };
-        // Before a write, the fault spares the server of that write. The job may then write without its lock.
+        // Before a write, the fault spares the server of that write.
+        // The job may then write without its lock.
         let others = Vec::from_iter(servers.iter().filter(|it| *it != server).cloned());
         let is_before = round.phase == Phase::BeforeSending;
         let dead =
@@ -193,10 +216,8 @@ impl Faults {
                 self.current = Some(begin(Some(OPEN), Action::Partition(apart(cut_off))));
             }
             Effect::SlowMessages => {
-                self.current = Some(begin(
-                    Some(OPEN),
-                    Action::Delay { groups: apart(servers), by: round.size },
-                ))
+                let delay = Action::Delay { groups: apart(servers), by: round.size };
+                self.current = Some(begin(Some(OPEN), delay));
             }
             Effect::Reset if round.resets_one_connection() => {
                 if let Some(connection) = self.hit.connection {
@@ -204,14 +225,8 @@ impl Faults {
                 }
             }
             Effect::Reset => {
-                _ = begin(
-                    None,
-                    Action::DropConnection(apart(if is_before {
-                        others
-                    } else {
-                        vec![server.clone()]
-                    })),
-                )
+                let reset = if is_before { others } else { vec![server.clone()] };
+                begin(None, Action::DropConnection(apart(reset)));
             }
             Effect::Crash => _ = begin(Some(COPY_RESTARTS_AFTER), Action::Crash { node }),
             Effect::LateAndCrash => {
@@ -233,11 +248,9 @@ impl Faults {
                     }
                     _ => servers,
                 };
-                self.lasting.extend(
-                    nodes
-                        .into_iter()
-                        .map(|node| begin(Some(OPEN), Action::ClockJump { node, by_nanos })),
-                );
+                for node in nodes {
+                    self.lasting.push(begin(Some(OPEN), Action::ClockJump { node, by_nanos }));
+                }
             }
             Effect::ServerDown => {
                 let death = |node| match round.row.act {
@@ -249,10 +262,8 @@ impl Faults {
             Effect::SplitVote => {
                 let mut living = settings.servers.facts.servers.clone();
                 living.retain(|it| Some(it) != dead);
-                self.current = Some(begin(
-                    Some(OPEN),
-                    Action::Partition(apart(living.split_off(living.len() / 2))),
-                ));
+                let second_half = living.split_off(living.len() / 2);
+                self.current = Some(begin(Some(OPEN), Action::Partition(apart(second_half))));
             }
             Effect::Sigterm => turn.commands.push(Command::Terminate(*copy)),
             Effect::NoAnswer => {
@@ -272,42 +283,9 @@ impl Faults {
         played: &Played,
         turn: &mut Turn<'_>,
     ) -> bool {
-        let (kind, copy) = (turn.kind(round), self.hit.copy);
-        let worked = turn.jobs().worked.iter().rev().map(|it| &turn.jobs().all[*it]);
-        let mut since_fault = worked.take_while(|it| it.work.is_some_and(|it| it.1 > played.began));
-        // A job that has yet to ask for its lock would be refused before the rival's release.
-        let has_asked = played.job.is_some_and(|it| turn.jobs().all[it].first_take.is_some());
-        let is_in_way = |rival: &Job| {
-            !has_asked && rival.locks > 0 && !rival.is_over && turn.now <= rival.last + kind.length
-        };
-        let has_rival_worked = since_fault.any(|it| {
-            it.copy != copy
-                && !is_in_way(it)
-                && (played.may_be_on_item(it) || round.rival > 0 && it.call.is_some())
-        });
-        let is_rival_in_middle = turn.next.iter().any(|it| {
-            it.unsent.copy != copy
-                && it.step == kind.middle().id
-                && turn.jobs().open_job(it.unsent.copy).is_none_or(|it| played.may_be_on_item(it))
-        });
-        // A write that waits for the job's own transaction gets no further, however long the fault lasts.
-        let is_blocked = |rival: &usize| {
-            let last = turn
-                .jobs()
-                .open_job(*rival)
-                .and_then(|it| it.exchanges.last())
-                .map(|it| &turn.view.traffic.exchanges[*it]);
-            last.is_some_and(|it| {
-                !it.is_answered
-                    && it.request.statement.is_sql()
-                    && !it.request.is_opaque()
-                    && it.sent + EVERYDAY < turn.now
-                    && turn.plan.workload.roles.of(&it.request) == Role::Write
-            })
-        };
-        let awaits_rival = !(has_rival_worked
-            || !round.is_sum() && pair.rivals.iter().any(is_blocked)
-            || round.order == Order::RivalReads && is_rival_in_middle);
+        let kind = turn.kind(round);
+        let copy = self.hit.copy;
+        let awaits_rival = self.awaits_rival(round, pair, played, turn);
         let runs = turn.view.processes[copy] == Process::Runs;
         let begins_next = turn.next.iter().any(|it| it.unsent.copy == copy && it.begins_job);
         let is_at_work =
@@ -321,17 +299,9 @@ impl Faults {
             Effect::Cut => awaits_rival || round.size <= EVERYDAY,
             Effect::SlowDisk | Effect::LateAndCrash | Effect::SplitVote => true,
             Effect::Sigterm => {
-                // A write takes no virtual time, so no handler could run while the job still writes.
-                let is_write = |step| {
-                    kind.place_of(step).is_some_and(|it| {
-                        kind.steps[it].role == Role::Write || kind.steps[it].commits_data
-                    })
-                };
                 let is_early = !turn.is_past(played.began + kind.length + turn.plan.longest_stop);
-                for next in turn.next.iter().filter(|it| {
-                    runs && awaits_rival && is_early && it.unsent.copy == copy && is_write(&it.step)
-                }) {
-                    turn.hold(next.unsent, turn.plan.longest_stop);
+                if runs && awaits_rival && is_early {
+                    self.hold_writes(round, turn);
                 }
                 runs
             }
@@ -351,8 +321,53 @@ impl Faults {
         }
     }
 
-    /// A rival of a service asks again at once, since its refusal may have freed the lock. It then doubles its waits, and
-    /// comes a last time just before `end`. A worker asks again by itself.
+    /// Whether a longer fault can still bring the rival as far as the round needs it.
+    fn awaits_rival(&self, round: &Round, pair: &Pair, played: &Played, turn: &Turn<'_>) -> bool {
+        let is_blocked =
+            !round.is_sum() && pair.rivals.iter().any(|it| is_write_blocked(*it, turn));
+        let has_read =
+            round.order == Order::RivalReads && self.is_rival_in_middle(round, played, turn);
+        !(self.has_rival_worked(round, played, turn) || is_blocked || has_read)
+    }
+
+    fn has_rival_worked(&self, round: &Round, played: &Played, turn: &Turn<'_>) -> bool {
+        let jobs = turn.jobs();
+        let worked = jobs.worked.iter().rev().map(|it| &jobs.all[*it]);
+        let mut since_fault =
+            worked.take_while(|job| job.work.is_some_and(|it| it.at > played.began));
+        // A job that has yet to ask for its lock would be refused before the rival's release.
+        let has_asked = played.job.is_some_and(|it| jobs.all[it].first_take.is_some());
+        let is_in_way = |rival: &Job| {
+            let has_lock = rival.locks > 0 && !rival.is_over;
+            !has_asked && has_lock && turn.now <= rival.last + turn.kind(round).length
+        };
+        let is_rival =
+            |job: &Job| played.may_be_on_item(job) || round.rival > 0 && job.call.is_some();
+        since_fault.any(|job| job.copy != self.hit.copy && !is_in_way(job) && is_rival(job))
+    }
+
+    fn is_rival_in_middle(&self, round: &Round, played: &Played, turn: &Turn<'_>) -> bool {
+        turn.next.iter().any(|next| {
+            let copy = next.unsent.copy;
+            copy != self.hit.copy
+                && next.step == turn.kind(round).middle().id
+                && turn.jobs().open_job(copy).is_none_or(|it| played.may_be_on_item(it))
+        })
+    }
+
+    /// A write takes no virtual time, so no signal handler could run while the job still writes.
+    fn hold_writes(&self, round: &Round, turn: &mut Turn<'_>) {
+        let kind = turn.kind(round);
+        for next in turn.next.iter().filter(|it| it.unsent.copy == self.hit.copy) {
+            let step = kind.place_of(&next.step).map(|it| &kind.steps[it]);
+            if step.is_some_and(|it| it.role == Role::Write || it.commits_data) {
+                turn.hold(next.unsent, turn.plan.longest_stop);
+            }
+        }
+    }
+
+    /// A rival of a service asks again at once, since its refusal may have freed the lock. It then
+    /// doubles its waits, and comes a last time just before `end`. A worker asks again by itself.
     fn ask_again(
         &mut self,
         end: SimTime,
@@ -367,27 +382,20 @@ impl Faults {
             return;
         };
         let last_call = SimTime::after(end.elapsed().saturating_sub(LAST_CALL));
-        let wait = self
-            .last_ask
-            .saturating_since(played.began)
-            .max(EVERYDAY)
-            .min(turn.kind(round).length.max(round.size) / 4 + EVERYDAY);
+        let longest_wait = turn.kind(round).length.max(round.size) / 4 + EVERYDAY;
+        let wait = self.last_ask.saturating_since(played.began).max(EVERYDAY).min(longest_wait);
         let due = if self.asks == 0 { played.began } else { (self.last_ask + wait).min(last_call) };
-        let is_refused = turn
-            .jobs()
-            .latest(rival)
-            .next()
-            .is_some_and(|it| it.0 >= played.first_job && it.1.work.is_none());
-        if !is_refused
-            || self.last_ask >= last_call
-            || !turn.commands.is_empty()
-            || !turn.is_past(due)
-        {
+        let last_job = turn.jobs().latest(rival).next();
+        let is_refused =
+            last_job.is_some_and(|(place, job)| place >= played.first_job && job.work.is_none());
+        let may_ask = is_refused && self.last_ask < last_call && turn.commands.is_empty();
+        if !may_ask || !turn.is_past(due) {
             return;
         }
         match turn.supply(rival, played, false) {
             Supply::Ready(command) => {
-                (self.asks, self.last_ask) = (self.asks + 1, turn.now);
+                self.asks += 1;
+                self.last_ask = turn.now;
                 turn.send(command);
             }
             Supply::Later(slot) if round.step == turn.kind(round).middle().id => {
@@ -396,4 +404,15 @@ impl Faults {
             _ => {}
         }
     }
+}
+
+/// A write that waits for the job's own transaction gets no further, however long the fault lasts.
+fn is_write_blocked(rival: usize, turn: &Turn<'_>) -> bool {
+    let Some(&last) = turn.jobs().open_job(rival).and_then(|it| it.exchanges.last()) else {
+        return false;
+    };
+    let Exchange { request, sent, is_answered, .. } = &turn.view.traffic.exchanges[last];
+    let waits = !is_answered && *sent + EVERYDAY < turn.now;
+    let is_plain_sql = || request.statement.is_sql() && !request.is_opaque();
+    waits && is_plain_sql() && turn.plan.workload.roles.of(request) == Role::Write
 }

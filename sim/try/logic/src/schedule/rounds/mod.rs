@@ -6,8 +6,8 @@
 //! rival      held back        held back              SET lock  …        another job on the item
 //! ```
 //!
-//! It follows the traffic, and knows no lock. It judges nothing: `checkers::probe` reads its record.
-//! `RUST_LOG=fencepost_try_logic=debug` shows each decision.
+//! It follows the traffic, and knows no lock. It judges nothing: `checkers::probe` reads its
+//! record. `RUST_LOG=fencepost_try_logic=debug` shows each decision.
 //!
 //! ```text
 //! stages    the order of these stages      turn      what all of them read and decide

@@ -1,4 +1,10 @@
-//! Asks for the item of a round after its faults, until the copies work on it again or the time is up.
+//! Asks for the item of a round after its faults, until the copies work on it or the time is up.
+//!
+//! Say that copy 1 has crashed with the lock of item 7. Both copies then get requests for item 7,
+//! and refuse them until the lease ends. The probe is over when each has sold a piece.
+//!
+//! It cannot give a worker a job, so it waits for the worker's own turns. `checkers::probe` decides
+//! whether the program is stuck.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -15,7 +21,8 @@ use crate::log::Played;
 use crate::plan::Round;
 use crate::schedule::view::{Command, Process};
 
-/// The probe of a service asks at least this often. Refused requests may renew a lease, and a rest would let it end.
+/// The probe of a service asks at least this often.
+/// Refused requests may renew a lease, and a rest would let it end.
 const LONGEST_REST: Duration = Duration::from_secs(3);
 /// A job that has just ended is among so many of its copy.
 const RECENT_JOBS: usize = 2;
@@ -25,7 +32,8 @@ pub struct Probe {
     pub pending: Vec<usize>,
     /// When each of them gets its next request.
     due: BTreeMap<usize, SimTime>,
-    /// After a crash, two jobs come at once. Both may then take over the same expired lock, or give up their wait.
+    /// After a crash, two jobs come at once.
+    /// Both may then take over the same expired lock, or give up their wait.
     is_abreast: bool,
     has_begun: bool,
     /// The time on the load's clock since which one of these two waits for the other.
@@ -34,7 +42,8 @@ pub struct Probe {
 
 impl Probe {
     pub fn new(round: &Round, pair: &Pair, played: &mut Played, turn: &Turn<'_>) -> Self {
-        let (fleet, kind) = (turn.fleet(round), turn.kind(round));
+        let fleet = turn.fleet(round);
+        let kind = turn.kind(round);
         let is_back = round.row != NO_ANSWER && !round.hits_copy_with(Act::PowerLoss);
         let copies = pair.victim.iter().chain(&pair.rivals).copied();
         played.probed =
@@ -45,10 +54,9 @@ impl Probe {
                 (*item == played.item || kind.count_of(&played.item) < 2) && copies.contains(copy)
             })
         };
-        played.needs_each = fleet.is_service
-            || !fleet.has_leader
-                && !fleet.is_scheduled
-                && played.probed.iter().all(has_worked_on_item);
+        let is_one_enough = fleet.has_leader || fleet.is_scheduled;
+        played.needs_each =
+            fleet.is_service || !is_one_enough && played.probed.iter().all(has_worked_on_item);
         Self {
             pending: played.unserved(turn.jobs(), kind),
             due: BTreeMap::new(),
@@ -60,7 +68,9 @@ impl Probe {
 
     /// Returns whether the probe is over.
     pub fn turn(&mut self, round: &Round, played: &mut Played, turn: &mut Turn<'_>) -> bool {
-        let (fleet, kind, before) = (turn.fleet(round), turn.kind(round), self.pending.len());
+        let fleet = turn.fleet(round);
+        let kind = turn.kind(round);
+        let before = self.pending.len();
         let healed = played.healed.expect("a probe follows the faults");
         self.pending.retain(|it| {
             !turn.jobs().latest(*it).take(RECENT_JOBS).any(|job| played.is_served_by(job, kind))
@@ -89,8 +99,11 @@ impl Probe {
             return turn.is_past(healed) && !self.ask(round, played, turn);
         }
         if self.is_abreast && !self.has_begun {
-            let ready =
-                turn.at_start(round).iter().filter(|it| self.pending.contains(&it.0.copy)).count();
+            let ready = turn
+                .at_start(round)
+                .iter()
+                .filter(|it| self.pending.contains(&it.unsent.copy))
+                .count();
             self.has_begun = ready == self.pending.len()
                 || turn.hold_workers(round, &self.pending, Duration::MAX) < ready;
         }
@@ -105,12 +118,14 @@ impl Probe {
     fn ask(&mut self, round: &Round, played: &Played, turn: &mut Turn<'_>) -> bool {
         let supply = |copy: &usize| (*copy, turn.supply(*copy, played, turn.plan.repeats_requests));
         let mut all = Vec::from_iter(self.pending.iter().map(supply));
-        all.retain(|it| !matches!(it.1, Supply::None));
+        all.retain(|(_, supply)| !matches!(supply, Supply::None));
         if all.is_empty() || !turn.commands.is_empty() {
             return !all.is_empty();
         }
-        all.retain(|it| self.due.get(&it.0).is_none_or(|due| turn.is_past(*due)));
-        let (count, mut ready, mut later) = (all.len(), Vec::new(), Vec::new());
+        all.retain(|(copy, _)| self.due.get(copy).is_none_or(|due| turn.is_past(*due)));
+        let count = all.len();
+        let mut ready = Vec::new();
+        let mut later = Vec::new();
         for (copy, supply) in all {
             match supply {
                 Supply::Ready(command) => ready.push((copy, command)),
@@ -119,11 +134,10 @@ impl Probe {
             }
         }
         let waited = turn.load_clock() - *self.waits_since.get_or_insert(turn.load_clock());
-        let may_join = self
-            .pending
-            .iter()
-            .any(|it| !turn.listens(*it) && turn.view.processes[*it] != Process::Ended)
-            || !later.is_empty() && waited <= turn.fleet(round).period;
+        let is_starting =
+            |copy: &usize| !turn.listens(*copy) && turn.view.processes[*copy] != Process::Ended;
+        let awaits_load = !later.is_empty() && waited <= turn.fleet(round).period;
+        let may_join = self.pending.iter().any(is_starting) || awaits_load;
         let youngest =
             self.pending.iter().filter_map(|it| turn.jobs().open_job(*it)).map(|it| it.began).max();
         // One job after the other needs fewer requests, since none is refused.
@@ -132,31 +146,40 @@ impl Probe {
         if is_other_at_work {
             return true;
         }
-        if ready.is_empty() || self.is_abreast && ready.len() < count && may_join {
+        let awaits_other = self.is_abreast && ready.len() < count && may_join;
+        if ready.is_empty() || awaits_other {
             if !later.is_empty() {
                 turn.advance_to(&later);
             }
             return true;
         }
-        let longest =
-            turn.plan.workload.shortest_ttl.map_or(LONGEST_REST, |it| LONGEST_REST.min(it / 2));
-        let rest = (turn.now.saturating_since(played.began) / 2)
-            .min(longest)
-            .max(turn.fleet(round).period.min(LEAST_STUCK));
-        for (call, (copy, command)) in (turn.view.traffic.calls.len()..)
-            .zip(ready)
-            .take(if self.is_abreast { count } else { 1 })
-        {
-            let is_added = |it: usize| {
-                turn.view.proxy.is_some_and(|proxy| proxy.requests[it].number.is_none())
-            };
-            if !matches!(command, Command::Forward(it) if !is_added(it)) {
+        if !self.is_abreast {
+            ready.truncate(1);
+        }
+        let next_ask = turn.now + rest(round, played, turn);
+        for (call, (copy, command)) in (turn.view.traffic.calls.len()..).zip(ready) {
+            if !is_of_load(&command, turn) {
                 turn.record.repeated_calls.push(call);
             }
-            self.due.insert(copy, turn.now + rest);
+            self.due.insert(copy, next_ask);
             turn.send(command);
         }
-        (self.has_begun, self.waits_since) = (true, None);
+        self.has_begun = true;
+        self.waits_since = None;
         true
     }
+}
+
+/// Returns the time until a copy gets its next request. It grows with the time since the fault.
+fn rest(round: &Round, played: &Played, turn: &Turn<'_>) -> Duration {
+    let longest =
+        turn.plan.workload.shortest_ttl.map_or(LONGEST_REST, |it| LONGEST_REST.min(it / 2));
+    let shortest = turn.fleet(round).period.min(LEAST_STUCK);
+    (turn.now.saturating_since(played.began) / 2).min(longest).max(shortest)
+}
+
+/// Whether a command passes on a request that the load itself has sent.
+fn is_of_load(command: &Command, turn: &Turn<'_>) -> bool {
+    let Command::Forward(place) = command else { return false };
+    turn.view.proxy.is_none_or(|it| it.requests[*place].number.is_some())
 }

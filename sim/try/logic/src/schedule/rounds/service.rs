@@ -1,4 +1,10 @@
-//! Picks the requests of the load that the proxy passes on. The run without faults says which data each one will touch.
+//! Picks the requests of the load that the proxy passes on.
+//!
+//! The run without faults says which data each request will touch. Say that copy 1 will get orders
+//! for the items 7 and 8, and copy 2 one for item 8. The proxy serves the order for item 7, and
+//! keeps the other two for a round.
+//!
+//! It invents no request. It can only delay those of the load, or repeat them.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -12,9 +18,11 @@ use crate::schedule::view::{Command, LoadRequest};
 
 /// It looks for a pair among so many further requests to each copy.
 const LOOK_AHEAD: usize = 64;
-/// A probe lets so many requests for other items pass. It repeats a request if the load has none that near.
+/// A probe lets so many requests for other items pass.
+/// It repeats a request if the load has none that near.
 const MOST_PASSED: usize = 8;
-/// A request that has waited for this long on the load's clock is served, since its time-out may be near.
+/// A request that has waited for this long on the load's clock is served, since its time-out may be
+/// near.
 const LONGEST_WAIT: Duration = Duration::from_secs(2);
 /// A request without an answer or a step for this long no longer keeps the next one waiting.
 const HANGS: Duration = Duration::from_secs(60);
@@ -26,6 +34,12 @@ const REFUSED: u16 = 400;
 pub struct Slot {
     copy: usize,
     pub number: usize,
+}
+
+impl Slot {
+    fn is_of(self, request: &LoadRequest) -> bool {
+        request.copy == self.copy && request.number == Some(self.number)
+    }
 }
 
 /// Where the next job on an item comes from.
@@ -45,7 +59,7 @@ impl<'t> Turn<'t> {
     }
 
     fn waiting(&self) -> impl Iterator<Item = (usize, &'t LoadRequest)> + Clone + use<'t> {
-        self.requests().filter(|it| it.1.call.is_none())
+        self.requests().filter(|(_, it)| it.call.is_none())
     }
 
     pub fn load_clock(&self) -> Duration {
@@ -57,7 +71,7 @@ impl<'t> Turn<'t> {
     }
 
     pub fn is_serving(&self) -> bool {
-        self.requests().any(|it| it.1.call.is_some() && !it.1.is_returned)
+        self.requests().any(|(_, it)| it.call.is_some() && !it.is_returned)
     }
 
     pub fn listens(&self, copy: usize) -> bool {
@@ -87,36 +101,27 @@ impl<'t> Turn<'t> {
 
     /// Returns the requests that a copy has yet to serve.
     fn coming(&self, copy: usize) -> impl Iterator<Item = (Slot, &'t Expected)> + use<'t> {
-        let waiting = self.waiting().filter(|it| it.1.copy == copy);
-        let waiting = Vec::from_iter(waiting.filter_map(|it| it.1.number.zip(self.expected(it.1))));
-        let sent = self.requests().filter(|it| it.1.copy == copy && it.1.number.is_some()).count();
+        let waiting = self.waiting().filter(|(_, it)| it.copy == copy);
+        let waiting =
+            Vec::from_iter(waiting.filter_map(|(_, it)| it.number.zip(self.expected(it))));
+        let sent = self.requests().filter(|(_, it)| it.copy == copy && it.number.is_some()).count();
         let goes_on = self.view.load.is_some_and(|it| it.ended.is_none());
-        let later = self
-            .plan
-            .workload
-            .requests
-            .get(copy)
-            .filter(|_| goes_on)
-            .into_iter()
-            .flatten()
-            .enumerate()
-            .skip(sent);
+        let expected = self.plan.workload.requests.get(copy).filter(|_| goes_on);
+        let later = expected.into_iter().flatten().enumerate().skip(sent);
         waiting.into_iter().chain(later).map(move |(number, it)| (Slot { copy, number }, it))
     }
 
     fn arrived(&self, slot: Slot) -> Option<usize> {
-        Some(
-            self.waiting().find(|it| (it.1.copy, it.1.number) == (slot.copy, Some(slot.number)))?.0,
-        )
+        self.waiting().find(|(_, request)| slot.is_of(request)).map(|(place, _)| place)
     }
 
     /// Returns the first two requests that suit a round, and their item.
     pub fn find_requests(&self, round: &Round) -> Option<([Slot; 2], Item)> {
-        let (kind, copies) = (self.kind(round), self.fleet(round).copies.clone());
-
+        let kind = self.kind(round);
+        let copies = self.fleet(round).copies.clone();
         let mut all = Vec::from_iter(copies.flat_map(|it| self.coming(it).take(LOOK_AHEAD)));
-        all.sort_by_key(|it| it.0.number);
-        let mut items = BTreeSet::from_iter(all.iter().map(|it| &it.1.item));
+        all.sort_by_key(|(slot, _)| slot.number);
+        let mut items = BTreeSet::from_iter(all.iter().map(|(_, request)| &request.item));
         items.retain(|it| self.suits(round, it));
         if items.is_empty() {
             return None;
@@ -124,27 +129,29 @@ impl<'t> Turn<'t> {
         if round.is_alone {
             let (slot, request) = all
                 .iter()
-                .find(|it| it.1.kind == Some(round.kind) && items.contains(&it.1.item))?;
+                .find(|(_, it)| it.kind == Some(round.kind) && items.contains(&it.item))?;
             return Some(([*slot; 2], request.item.clone()));
         }
         let wanted = *kind.rivals.get(round.rival)?;
         // Of two requests for the last piece, the one that comes first does the work.
-        let may_work = |it: &Expected| {
-            it.kind == Some(round.kind)
-                || it.kind.is_none() && kind.sold_out.contains(&it.item) && !it.names.is_empty()
+        let came_too_late = |request: &Expected| {
+            request.kind.is_none()
+                && kind.sold_out.contains(&request.item)
+                && !request.names.is_empty()
         };
-        for (place, later) in all.iter().enumerate() {
-            let earlier = all[..place].iter().filter(|it| it.0.copy != later.0.copy);
+        let may_work = |it: &Expected| it.kind == Some(round.kind) || came_too_late(it);
+        let is_victim = |it: &Expected| items.contains(&it.item) && may_work(it);
+        let is_rival = |victim: &Expected, rival: &Expected| {
+            victim.meets(round.kind, rival) == Some(wanted)
+                && (rival.kind.is_some() || may_work(rival))
+        };
+        for (place, later @ (later_slot, _)) in all.iter().enumerate() {
+            let earlier = all[..place].iter().filter(|(slot, _)| slot.copy != later_slot.copy);
             let mut pairs = earlier.flat_map(|it| [[it, later], [later, it]]);
-            let found = pairs.find(|[victim, rival]| {
-                let is_rival = || {
-                    victim.1.meets(round.kind, rival.1) == Some(wanted)
-                        && (rival.1.kind.is_some() || may_work(rival.1))
-                };
-                items.contains(&victim.1.item) && may_work(victim.1) && is_rival()
-            });
-            if let Some([victim, rival]) = found {
-                return Some(([victim.0, rival.0], victim.1.item.clone()));
+            let found = pairs
+                .find(|[(_, victim), (_, rival)]| is_victim(victim) && is_rival(victim, rival));
+            if let Some([(victim, request), (rival, _)]) = found {
+                return Some(([*victim, *rival], request.item.clone()));
             }
         }
         None
@@ -158,23 +165,24 @@ impl<'t> Turn<'t> {
         Some(Pair { victim: Some(victim.copy), rivals: vec![other], item, requests })
     }
 
-    /// Serves a request that keeps the load from sending the `wanted` ones, or lets the load's clock run.
+    /// Serves a request that keeps the load from sending the `wanted` ones, or lets the load's
+    /// clock run.
     pub fn advance_to(&mut self, wanted: &[Slot]) {
         let missing = Vec::from_iter(wanted.iter().filter(|it| self.arrived(**it).is_none()));
         // A load may wait for all answers before it sends more.
         let patience = (self.plan.workload.fleets[0].period + 2 * AT_ONCE).min(LONGEST_WAIT);
-        let longest = |request: &LoadRequest| match request.number {
-            number
-                if wanted.iter().any(|it| (it.copy, Some(it.number)) == (request.copy, number)) =>
-            {
+        let longest = |request: &LoadRequest| {
+            if wanted.iter().any(|it| it.is_of(request)) {
                 self.plan.workload.fleets[0].period + LONGEST_WAIT
+            } else if missing.iter().any(|it| it.copy == request.copy) {
+                Duration::ZERO
+            } else {
+                patience
             }
-            _ if missing.iter().any(|it| it.copy == request.copy) => Duration::ZERO,
-            _ => patience,
         };
         let overdue = self
             .waiting()
-            .find(|it| self.is_free(it.1.copy) && self.load_clock() >= it.1.since + longest(it.1));
+            .find(|(_, it)| self.is_free(it.copy) && self.load_clock() >= it.since + longest(it));
         match overdue {
             Some((place, _)) => self.send(Command::Forward(place)),
             None => self.waits.needs_load = true,
@@ -185,13 +193,15 @@ impl<'t> Turn<'t> {
     pub fn serve_in_turn(&mut self) -> bool {
         let oldest = self.waiting().next();
         self.waits.needs_load =
-            oldest.is_none_or(|it| self.load_clock() < it.1.since + LONGEST_WAIT);
+            oldest.is_none_or(|(_, it)| self.load_clock() < it.since + LONGEST_WAIT);
         // A copy that has ended for good refuses its request, as it would without the proxy.
         let can_go = |it: &LoadRequest| {
             self.listens(it.copy) || self.view.alive().all(|copy| copy != it.copy)
         };
-        let next = oldest.filter(|it| !self.is_serving() && can_go(it.1));
-        next.map(|it| self.send(Command::Forward(it.0))).is_some()
+        let next = oldest.filter(|(_, request)| !self.is_serving() && can_go(request));
+        let Some((place, _)) = next else { return false };
+        self.send(Command::Forward(place));
+        true
     }
 
     pub fn send(&mut self, command: Command) {
@@ -200,7 +210,7 @@ impl<'t> Turn<'t> {
     }
 
     fn job_of(&self, request: &LoadRequest) -> Option<&Job> {
-        Some(self.jobs().latest(request.copy).find(|it| it.1.call == request.call)?.1)
+        self.jobs().latest(request.copy).map(|(_, job)| job).find(|it| it.call == request.call)
     }
 
     fn is_for(&self, request: &LoadRequest, played: &Played) -> bool {
@@ -208,25 +218,21 @@ impl<'t> Turn<'t> {
             .is_some_and(|it| is_on_item(it, played, self.plan.list[played.entry].kind))
     }
 
-    /// Gives the load its answers. It keeps a refusal for the item of a round from these copies: the proxy can then ask
-    /// again, and the load still gets one answer for one request.
+    /// Gives the load its answers. It keeps a refusal for the item of a round from these copies:
+    /// the proxy can then ask again, and the load still gets one answer for one request.
     pub fn return_answers(&mut self, kept: Option<(&Played, &[usize])>) {
-        for (place, request) in self.requests().filter(|it| !it.1.is_returned) {
-            let Some((call, job)) = request
-                .call
-                .map(|it| &self.view.traffic.calls[it])
-                .and_then(|it| Some((it, self.job_of(request)?)))
-            else {
-                continue;
-            };
-            let (answered, last) = (call.answer.map(|it| it.1).or(call.broken), job.last);
+        for (place, request) in self.requests().filter(|(_, it)| !it.is_returned) {
+            let Some(call) = request.call.map(|it| &self.view.traffic.calls[it]) else { continue };
+            let Some(job) = self.job_of(request) else { continue };
+            let answered = call.answer.map(|(_, at)| at).or(call.broken);
+            let last = job.last;
             let is_refusal = answered.is_some()
-                && call.answer.is_none_or(|it| it.0 >= REFUSED)
+                && call.answer.is_none_or(|(status, _)| status >= REFUSED)
                 && !job.has_sent_write;
             if job.is_over {
                 let is_kept = is_refusal
-                    && kept.is_some_and(|it| {
-                        it.1.contains(&request.copy) && self.is_for(request, it.0)
+                    && kept.is_some_and(|(played, copies)| {
+                        copies.contains(&request.copy) && self.is_for(request, played)
                     });
                 if !is_kept {
                     self.commands.push(Command::Return(place));
@@ -242,24 +248,25 @@ impl<'t> Turn<'t> {
         if !self.is_free(copy) {
             return Supply::Busy;
         }
-        let served = self.requests().rev().filter(|it| it.1.call.is_some());
-        if let Some((refused, _)) = served.clone().find(|it| it.1.copy == copy && !it.1.is_returned)
+        let served = self.requests().rev().filter(|(_, it)| it.call.is_some());
+        if let Some((refused, _)) =
+            served.clone().find(|(_, it)| it.copy == copy && !it.is_returned)
         {
             return Supply::Ready(Command::Forward(refused));
         }
-        let (kind, most) =
-            (self.plan.list[played.entry].kind, if may_repeat { MOST_PASSED } else { LOOK_AHEAD });
+        let kind = self.plan.list[played.entry].kind;
+        let most = if may_repeat { MOST_PASSED } else { LOOK_AHEAD };
         if let Some((slot, _)) =
-            self.coming(copy).take(most).find(|it| is_on_item(it.1, played, kind))
+            self.coming(copy).take(most).find(|(_, request)| is_on_item(request, played, kind))
         {
             return self
                 .arrived(slot)
                 .map_or(Supply::Later(slot), |it| Supply::Ready(Command::Forward(it)));
         }
         let mut earlier =
-            served.filter(|it| may_repeat && it.1.number.is_some() && self.is_for(it.1, played));
-        let own = earlier.clone().find(|it| it.1.copy == copy).or_else(|| earlier.next());
-        own.map_or(Supply::None, |it| Supply::Ready(Command::Repeat { request: it.0, copy }))
+            served.filter(|(_, it)| may_repeat && it.number.is_some() && self.is_for(it, played));
+        let own = earlier.clone().find(|(_, it)| it.copy == copy).or_else(|| earlier.next());
+        own.map_or(Supply::None, |(request, _)| Supply::Ready(Command::Repeat { request, copy }))
     }
 }
 

@@ -1,4 +1,8 @@
 //! One turn of the rounds: what their parts read, and what they decide.
+//!
+//! To hold a request for 1 s, a stage calls [`Turn::hold`] in each turn. The request goes out in
+//! the first turn that does not hold it. [`Turn::is_past`] also asks for a turn at its time, so its
+//! place in a condition matters.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -91,7 +95,8 @@ impl<'t> Turn<'t> {
         waits
     }
 
-    /// The same for a job that has not come to its data. A long wait can still do harm, so the record keeps the longest one.
+    /// The same for a job that has not come to its data.
+    /// A long wait can still do harm, so the record keeps the longest one.
     pub fn hold_back(&mut self, unsent: &Unsent, longest: Duration) -> bool {
         let waited = self.now.saturating_since(unsent.since).min(longest);
         self.record.longest_hold = self.record.longest_hold.max(waited);
@@ -106,14 +111,16 @@ impl<'t> Turn<'t> {
         if own.iter().all(|it| it.copy == own[0].copy) {
             own.iter().for_each(|it| _ = self.hold(it, IN_STEP.min(self.plan.longest_stop)));
         } else if self.settings.servers.real.contains(&own[0].server) {
-            // A statement takes no virtual time. Two of them overlap inside the server only while it is stalled.
+            // A statement takes no virtual time.
+            // Two of them overlap inside the server only while it is stalled.
             self.waits.stall = Some((own[0].server.clone(), self.now + IN_STEP));
         }
     }
 
     /// Returns how many more jobs of a kind work on an item in the run without faults.
     pub fn work_left(&self, kind: usize, item: &Item) -> usize {
-        let (known, done) = (&self.plan.workload.kinds[kind], self.jobs().done(kind));
+        let known = &self.plan.workload.kinds[kind];
+        let done = self.jobs().done(kind);
         let in_all = known.count().saturating_sub(done.clone().count());
         if item.is_none() {
             return in_all;
@@ -125,7 +132,8 @@ impl<'t> Turn<'t> {
 
     /// Whether a round can use this item now.
     pub fn suits(&self, round: &Round, item: &Item) -> bool {
-        let (kind, left) = (self.kind(round), self.work_left(round.kind, item));
+        let kind = self.kind(round);
+        let left = self.work_left(round.kind, item);
         match round.is_last_piece {
             true => left == 1 && (item.is_none() || kind.sold_out.contains(item)),
             false => left > 0 || !kind.is_finite && !kind.sold_out.contains(item),

@@ -1,6 +1,10 @@
 //! Holds workers back between two jobs, until two of them are about to work on the same item.
 //!
-//! A worker shows its item only in a request. So it waits before the first request that names the item or asks for a lock.
+//! A worker shows its item only in a request. So it waits before the first request that names the
+//! item or asks for a lock. Copy 1 may wait before `SET lock:7 NX`, while copy 2 works on other
+//! items until it comes to item 7 too.
+//!
+//! It cannot choose the item of a worker, and it never holds a leader back.
 
 use std::time::Duration;
 
@@ -12,6 +16,12 @@ use crate::schedule::view::Unsent;
 const MOST_JOBS: u32 = 6;
 /// A copy that has crashed is back within this time.
 const RESTART: Duration = Duration::from_secs(2);
+
+/// A worker that is about to begin a job.
+pub struct AtStart<'t> {
+    pub unsent: &'t Unsent,
+    item: Item,
+}
 
 impl<'t> Turn<'t> {
     /// Returns for how long a worker may wait before its job.
@@ -25,9 +35,11 @@ impl<'t> Turn<'t> {
         }
     }
 
-    /// Returns the workers that are about to begin a job, each with its item. The one that has waited longest comes first.
-    pub fn at_start(&self, round: &Round) -> Vec<(&'t Unsent, Item)> {
-        let (kind, workload) = (self.kind(round), &self.plan.workload);
+    /// Returns the workers that are about to begin a job, each with its item.
+    /// The one that has waited longest comes first.
+    pub fn at_start(&self, round: &Round) -> Vec<AtStart<'t>> {
+        let kind = self.kind(round);
+        let workload = &self.plan.workload;
         let until_fault = &kind.steps[..=kind.place_of(&round.step).unwrap_or_default()];
         let first = until_fault.iter().position(|it| it.names_item || it.role == Role::Take);
         // A job that has read shared data has begun.
@@ -45,56 +57,57 @@ impl<'t> Turn<'t> {
             let place = workload.item_names.get(&next.step.shape)?;
             Some(next.unsent.request.data().into_iter().nth(*place)?.name)
         };
-        self.next.iter().filter(is_at_start).map(|it| (it.unsent, item(it))).collect()
+        self.next
+            .iter()
+            .filter(is_at_start)
+            .map(|it| AtStart { unsent: it.unsent, item: item(it) })
+            .collect()
     }
 
     /// Holds these workers back before their next job. Returns how many of them wait.
     pub fn hold_workers(&mut self, round: &Round, copies: &[usize], longest: Duration) -> usize {
-        let (mut count, longest) = (0, longest.min(self.longest_hold(round)));
-        for (unsent, _) in self.at_start(round).into_iter().filter(|it| copies.contains(&it.0.copy))
-        {
-            count += usize::from(self.hold_back(unsent, longest));
+        let longest = longest.min(self.longest_hold(round));
+        let mut count = 0;
+        for worker in self.at_start(round).iter().filter(|it| copies.contains(&it.unsent.copy)) {
+            count += usize::from(self.hold_back(worker.unsent, longest));
         }
         count
     }
 
-    /// Lets one worker after the other take the last few pieces, so that exactly one is left at some time.
+    /// Lets one worker after the other take the last few pieces, so that exactly one is left at
+    /// some time.
     pub fn take_turns(&mut self, round: &Round) {
-        let (kind, copies) = (self.kind(round), self.fleet(round).copies.clone());
-        if kind
-            .sold_out
-            .iter()
-            .any(|it| (2..=copies.len()).contains(&self.work_left(round.kind, it)))
-        {
-            let waiting = Vec::from_iter(self.at_start(round).iter().map(|it| it.0.copy));
+        let copies = self.fleet(round).copies.clone();
+        let has_few_left = |item| (2..=copies.len()).contains(&self.work_left(round.kind, item));
+        if self.kind(round).sold_out.iter().any(has_few_left) {
+            let waiting = Vec::from_iter(self.at_start(round).iter().map(|it| it.unsent.copy));
             let are_all_there =
                 waiting.len() == self.view.running().filter(|it| copies.contains(it)).count();
-            self.hold_workers(
-                round,
-                &waiting[usize::from(are_all_there).min(waiting.len())..],
-                Duration::MAX,
-            );
+            let released = usize::from(are_all_there).min(waiting.len());
+            self.hold_workers(round, &waiting[released..], Duration::MAX);
         }
     }
 
-    /// Returns two workers that suit a round, once no other one is at work. `tries` counts the earlier pairs for it.
+    /// Returns two workers that suit a round, once no other one is at work.
+    /// `tries` counts the earlier pairs for it.
     pub fn line_up(&mut self, round: &Round, tries: usize) -> Option<Pair> {
-        let (kind, fleet) = (self.kind(round), self.fleet(round));
+        let kind = self.kind(round);
+        let fleet = self.fleet(round);
         let has_other_item = kind.rivals.get(round.rival).is_some_and(|it| it.has_other_item);
         let running = Vec::from_iter(self.view.alive().filter(|it| fleet.copies.contains(it)));
         let mut all = self.at_start(round);
-        all.retain(|it| self.suits(round, &it.1));
+        all.retain(|it| self.suits(round, &it.item));
         let fits = |one: &Item, other: &Item| one.is_none() || (one != other) == has_other_item;
         let pair = (1..all.len()).find_map(|later| {
-            Some([all[..later].iter().find(|it| fits(&it.1, &all[later].1))?, &all[later]])
+            Some([all[..later].iter().find(|it| fits(&it.item, &all[later].item))?, &all[later]])
         });
-        let mut held = Vec::from_iter(all.iter().map(|it| it.0.copy));
+        let mut held = Vec::from_iter(all.iter().map(|it| it.unsent.copy));
         let Some(pair) = pair else {
             if held.len() == running.len() && !held.is_empty() {
                 // An item that is used once does not come again, so its worker goes on.
-                let comes_again = kind.count_of(&all[0].1) > 1;
+                let comes_again = kind.count_of(&all[0].item) > 1;
                 let behind = (0..all.len())
-                    .min_by_key(|it| all[*it].1.as_ref().map(|name| (name.len(), name.clone())));
+                    .min_by_key(|it| all[*it].item.as_ref().map(|name| (name.len(), name.clone())));
                 held.remove(behind.filter(|_| !comes_again).unwrap_or(held.len() - 1));
             }
             self.hold_workers(round, &held, Duration::MAX);
@@ -102,8 +115,8 @@ impl<'t> Turn<'t> {
         };
         self.hold_workers(round, &held, Duration::MAX);
         let others_rest = held.len() == running.len()
-            || self.is_past(pair[1].0.since + kind.length.min(self.longest_hold(round) / 2));
-        let (victim, item) = pair[tries % 2];
+            || self.is_past(pair[1].unsent.since + kind.length.min(self.longest_hold(round) / 2));
+        let AtStart { unsent: victim, item } = pair[tries % 2];
         let rivals = running.into_iter().filter(|it| *it != victim.copy).collect();
         others_rest.then(|| Pair {
             victim: Some(victim.copy),

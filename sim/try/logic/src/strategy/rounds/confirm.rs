@@ -1,4 +1,10 @@
-//! Finds the round that has made a run fail. A failure counts only if the search itself has not caused it.
+//! Finds the round that has made a run fail.
+//! A failure counts only if the search itself has not caused it.
+//!
+//! Say that `--verify` fails after 20 rounds, and the log has a lost update in the seventh. That
+//! round runs alone. If it passes, a bisection finds how many of the 20 the failure needs.
+//!
+//! It does not try each subset, so the result may have rounds that the failure does not need.
 
 use fencepost_world::judge::{Level, ViolationKind};
 
@@ -34,7 +40,8 @@ pub fn confirm(
     failed: &Judged,
     rounds: &Rounds,
 ) -> Result<Confirmed, RunError> {
-    let is_stuck = failed.findings.rank().1 == Level::GetsStuck;
+    let (_, level) = failed.findings.rank();
+    let is_stuck = level == Level::GetsStuck;
     // Only a probe needs repeated requests.
     let rounds = &Rounds { repeats_requests: is_stuck, is_hasty: false, ..rounds.clone() };
     let reruns = Reruns { runner, failed, rounds };
@@ -61,6 +68,25 @@ impl Reruns<'_> {
         self.failing(Rounds { list, most: None, ..self.rounds.clone() })
     }
 
+    /// Returns a run that ends with the round which has done the harm.
+    /// `--verify` judges only the end of a run.
+    fn bisect(&self, mut run: Judged) -> Result<Judged, RunError> {
+        let mut passes = 0;
+        let mut fails = run.log.rounds.played.len();
+        while fails > passes + 1 && run.findings.verdict.first(ViolationKind::StuckLock).is_none() {
+            let middle = usize::midpoint(passes, fails);
+            let same = run.log.plan.rounds().unwrap_or(self.rounds).clone();
+            match self.failing(Rounds { most: Some(middle), ..same })? {
+                Some(shorter) => {
+                    run = shorter;
+                    fails = middle;
+                }
+                None => passes = middle,
+            }
+        }
+        Ok(run)
+    }
+
     fn smallest(&self) -> Result<Option<Judged>, RunError> {
         let log = &self.failed.log;
         let is_exact = self.rounds.repeats_requests || !log.rounds.has_extra_work();
@@ -75,17 +101,8 @@ impl Reruns<'_> {
         }
         let whole =
             if is_exact { Some(self.failed.clone()) } else { self.failing(self.rounds.clone())? };
-        let Some(mut run) = whole else { return Ok(None) };
-        // `--verify` judges only the end of a run.
-        let (mut passes, mut fails) = (0, run.log.rounds.played.len());
-        while fails > passes + 1 && run.findings.verdict.first(ViolationKind::StuckLock).is_none() {
-            let middle = usize::midpoint(passes, fails);
-            let same = run.log.plan.rounds().unwrap_or(self.rounds).clone();
-            match self.failing(Rounds { most: Some(middle), ..same })? {
-                Some(shorter) => (run, fails) = (shorter, middle),
-                None => passes = middle,
-            }
-        }
+        let Some(whole) = whole else { return Ok(None) };
+        let run = self.bisect(whole)?;
         // An earlier round can leave the harm that the last one shows.
         let played = &run.log.rounds.played;
         let last = played.len().saturating_sub(1);
@@ -102,21 +119,15 @@ impl Reruns<'_> {
 /// Returns the places of the rounds in which the log shows something wrong.
 fn suspects(Judged { log, findings }: &Judged, settings: &Settings) -> Vec<usize> {
     let played = &log.rounds.played;
-    if let Some(rounds) = log.plan.rounds().filter(|_| findings.rank().1 == Level::GetsStuck) {
-        return Vec::from_iter(
-            played
-                .iter()
-                .position(|it| matches!(probed(settings, log, rounds, it), Probed::Stuck(..))),
-        );
+    let (_, level) = findings.rank();
+    if let Some(rounds) = log.plan.rounds().filter(|_| level == Level::GetsStuck) {
+        let is_stuck = |it| matches!(probed(settings, log, rounds, it), Probed::Stuck(..));
+        return Vec::from_iter(played.iter().position(is_stuck));
     }
-    let worst = findings
-        .verdict
-        .violations
-        .iter()
-        .filter(|it| it.kind != VERIFY && Level::of([it.kind]) == findings.rank().1);
-    let times = match Vec::from_iter(worst.map(|it| it.at).take(1)) {
-        none if none.is_empty() => pairs(log).iter().map(|it| it.ends()).collect(),
-        first => first,
+    let mut violations = findings.verdict.violations.iter();
+    let times = match violations.find(|it| it.kind != VERIFY && Level::of([it.kind]) == level) {
+        Some(worst) => vec![worst.at],
+        None => pairs(log).iter().map(|it| it.ends()).collect(),
     };
     let at_times = times
         .into_iter()

@@ -1,4 +1,10 @@
-//! Lists the rounds for some faults. The cheap rounds that find the most come first, and each crash costs a start.
+//! Lists the rounds for some faults.
+//! The cheap rounds that find the most come first, and each crash costs a start.
+//!
+//! Take a job with the steps `SET lock NX`, `GET stock`, `SET stock` and `DEL lock`. It gets a
+//! pause before each step, first before `SET stock`. It gets a crash after each of the two `SET`s.
+//!
+//! The list leaves out the middle of a loop, and the reads of data that no other copy uses.
 
 use std::time::Duration;
 
@@ -58,7 +64,7 @@ impl Wanted {
                 .unwrap_or_default()
         };
         Self {
-            rows: rows.map(sized).filter(|it| it.1 != Some(Duration::ZERO)).collect(),
+            rows: rows.map(sized).filter(|(_, size)| *size != Some(Duration::ZERO)).collect(),
             sum: Sum {
                 pause: part(PAUSE),
                 late: part(LATE_WRITE),
@@ -105,9 +111,10 @@ impl Wanted {
         for (place, kind) in workload.kinds.iter().enumerate() {
             let list = List { wanted: self, workload, servers, place, kind };
             let mut own = Vec::from_iter(
-                self.rows.iter().flat_map(|it| list.of_row(it.0, it.1)).chain(list.sums()),
+                self.rows.iter().flat_map(|&(row, size)| list.of_row(row, size)).chain(list.sums()),
             );
-            // A rare kind, such as the first job on an item, gets few chances. Its other steps have had their rounds.
+            // A rare kind, such as the first job on an item, gets few chances.
+            // Its other steps have had their rounds.
             if is_rare(place, workload) {
                 own.retain(|it| {
                     workload.kinds[..place].iter().all(|kind| kind.place_of(&it.step).is_none())
@@ -194,13 +201,15 @@ impl<'l> List<'l> {
         self.kind.steps.iter().all(|it| it.id.shape != step.id.shape || it.id.nth <= step.id.nth)
     }
 
-    /// Whether the job acts here on what it has read. The other writes of a transaction show only with its commit.
+    /// Whether the job acts here on what it has read.
+    /// The other writes of a transaction show only with its commit.
     fn is_decisive(&self, step: &JobStep) -> bool {
         step.commits_data
             || self.kind.first_writes().iter().any(|it| self.kind.steps[*it].id == step.id)
     }
 
-    /// Whether a server keeps something of this step when the connection breaks afterwards, or a lock begins.
+    /// Whether a server keeps something of this step when the connection breaks afterwards, or a
+    /// lock begins.
     fn is_lasting(&self, step: &JobStep) -> bool {
         step.commits || matches!(step.role, Role::Take | Role::Release | Role::Renewal)
     }
@@ -219,52 +228,47 @@ impl<'l> List<'l> {
         let others = before(self.steps(|it| !self.is_decisive(it) && it.role != Role::Write));
         let with_others = (1..self.kind.rivals.len())
             .flat_map(|rival| decisive.iter().map(move |it| Round { rival, ..it.clone() }));
-        // Two workers, or two slow requests, can be lined up for one item only at the step that names it.
-        let fleet = &self.workload.fleets[self.kind.fleet];
-        let mut starts = Vec::from_iter(
-            [
-                self.steps(|_| !fleet.has_leader),
-                self.steps(|it| {
-                    it.names_item && (!fleet.is_service || self.kind.slow_entry().is_some())
-                }),
-            ]
-            .into_iter()
-            .filter_map(|it| it.first().copied()),
-        );
-        starts.dedup_by_key(|it| &it.id);
-        let first = before(starts).into_iter();
-        let abreast = Vec::from_iter(first.map(|it| Round {
-            order: Order::Abreast,
-            size: size.min(EVERYDAY),
-            ..it
-        }));
+        let abreast = self.abreast(row, size);
         let mut all = [decisive.clone(), abreast.clone(), with_others.collect(), others].concat();
         if size > EVERYDAY {
             all.extend(decisive.iter().map(|it| Round { order: Order::RivalReads, ..it.clone() }));
         }
-        // Both jobs check the stock before either takes a piece: without a lock, before it, or after an early release.
-        // Each of these rounds needs a run of its own.
         if self.kind.sold_out.iter().any(|it| self.kind.count_of(it) > 1) {
-            let has_read_before = |step: &JobStep| {
-                self.steps(|it| it.role == Role::Read)
-                    .first()
-                    .is_some_and(|it| it.offset < step.offset)
-            };
-            let take = before(self.steps(|it| it.role == Role::Take && has_read_before(it)))
-                .into_iter()
-                .next();
-            let commit =
-                before(self.steps(|it| it.commits_data && it.offset >= self.kind.middle().offset))
-                    .into_iter()
-                    .next();
-            let has_lock = !self.steps(|it| it.role == Role::Take).is_empty();
-            let main = match abreast.last().filter(|_| !has_lock) {
-                _ if size > EVERYDAY => Some(self.in_middle(row, size)),
-                abreast => abreast.cloned().or(commit),
-            };
-            all.extend(take.into_iter().chain(main).map(|it| Round { is_last_piece: true, ..it }));
+            all.extend(self.at_last_piece(row, size, abreast.last()));
         }
         all
+    }
+
+    /// Returns the rounds in which both jobs send each request at the same time.
+    fn abreast(&self, row: Row, size: Duration) -> Vec<Round> {
+        let fleet = &self.workload.fleets[self.kind.fleet];
+        let first = self.steps(|_| !fleet.has_leader).first().copied();
+        // Two workers, or two slow requests, can be lined up for one item only at the step that
+        // names it.
+        let meets_at_item = !fleet.is_service || self.kind.slow_entry().is_some();
+        let at_item = self.steps(|it| it.names_item && meets_at_item).first().copied();
+        let mut starts = Vec::from_iter(first.into_iter().chain(at_item));
+        starts.dedup_by_key(|it| &it.id);
+        let all = self.at(row, size.min(EVERYDAY), Phase::BeforeSending, starts);
+        all.into_iter().map(|it| Round { order: Order::Abreast, ..it }).collect()
+    }
+
+    /// Both jobs check the stock before either takes a piece: without a lock, before it, or after
+    /// an early release. Each of these rounds needs a run of its own.
+    fn at_last_piece(&self, row: Row, size: Duration, abreast: Option<&Round>) -> Vec<Round> {
+        let before_first =
+            |steps| self.at(row, size, Phase::BeforeSending, steps).into_iter().next();
+        let reads = self.steps(|it| it.role == Role::Read);
+        let follows_read = |step: &JobStep| reads.first().is_some_and(|it| it.offset < step.offset);
+        let take = before_first(self.steps(|it| it.role == Role::Take && follows_read(it)));
+        let commits_work = |it: &JobStep| it.commits_data && it.offset >= self.kind.middle().offset;
+        let has_lock = !self.steps(|it| it.role == Role::Take).is_empty();
+        let main = match abreast {
+            _ if size > EVERYDAY => Some(self.in_middle(row, size)),
+            Some(abreast) if !has_lock => Some(abreast.clone()),
+            _ => before_first(self.steps(commits_work)),
+        };
+        take.into_iter().chain(main).map(|it| Round { is_last_piece: true, ..it }).collect()
     }
 
     fn late_writes(&self, row: Row, size: Duration) -> Vec<Round> {
@@ -277,16 +281,9 @@ impl<'l> List<'l> {
         let inside = self.steps(|it| {
             it.commits_data && it.role == Role::Write && self.servers.real.contains(&it.server)
         });
-        [
-            all,
-            self.at(
-                Row { act: Act::SlowDisk, ..row },
-                size.min(EVERYDAY),
-                Phase::BeforeSending,
-                inside,
-            ),
-        ]
-        .concat()
+        let slow_disk = Row { act: Act::SlowDisk, ..row };
+        all.extend(self.at(slow_disk, size.min(EVERYDAY), Phase::BeforeSending, inside));
+        all
     }
 
     /// A cut delays a request or its answer, and a time-out may then fire.
@@ -304,7 +301,8 @@ impl<'l> List<'l> {
 
     /// A request without a lasting effect may as well be lost as its answer.
     fn resets(&self, row: Row) -> Vec<Round> {
-        // The release comes first. After an earlier reset, a release that fails in the client would look skipped.
+        // The release comes first.
+        // After an earlier reset, a release that fails in the client would look skipped.
         let mut steps = self.steps(|it| !it.is_of_shop);
         steps.sort_by_key(|it| it.role != Role::Release);
         let requests = self.at(row, Duration::ZERO, Phase::Sent, steps);
@@ -314,7 +312,8 @@ impl<'l> List<'l> {
             Phase::Coming,
             self.steps(|it| self.is_lasting(it) && !it.is_of_shop),
         );
-        // The lock of a session ends with its connection, while a slow holder still writes to another server.
+        // The lock of a session ends with its connection, while a slow holder still writes to
+        // another server.
         let then = Sum { clock: Duration::ZERO, cut: Duration::ZERO, ..self.wanted.sum };
         let of_lock =
             self.has_other_server().then(|| Round { then, ..self.in_middle(row, Duration::ZERO) });
@@ -352,19 +351,12 @@ impl<'l> List<'l> {
             self.steps(|it| self.is_lasting(it) && (it.commits_data || self.is_last(it)));
         steps.pop();
         // The late write of a crashed copy leaves the same as a crash after that write.
-        let has_late_write = self.wanted.rows.iter().any(|it| !it.0.then.is_empty());
+        let has_late_write = self.wanted.rows.iter().any(|(row, _)| !row.then.is_empty());
         steps.pop_if(|it| it.commits_data && has_late_write);
         let mut all = self.at(row, Duration::ZERO, Phase::Coming, steps);
         if all.is_empty() || row.act == Act::PowerLoss {
-            all.extend(
-                self.at(
-                    row,
-                    Duration::ZERO,
-                    Phase::BeforeSending,
-                    self.steps(|it| it.commits_data),
-                )
-                .pop(),
-            );
+            let commits = self.steps(|it| it.commits_data);
+            all.extend(self.at(row, Duration::ZERO, Phase::BeforeSending, commits).pop());
         }
         // A script can put a refused job into a queue.
         if self.kind.steps.iter().any(|it| it.role == Role::Take && it.is_opaque) {
@@ -373,7 +365,8 @@ impl<'l> List<'l> {
         all
     }
 
-    /// The server stays down through the probe, so each step of a job meets it. It dies before the lock, and under it.
+    /// The server stays down through the probe, so each step of a job meets it.
+    /// It dies before the lock, and under it.
     fn server_down(&self, row: Row) -> Vec<Round> {
         if self.workload.server_to_stop(row.target, &self.servers.facts.servers).is_none() {
             return Vec::new();
@@ -391,7 +384,8 @@ impl<'l> List<'l> {
             .collect()
     }
 
-    /// Returns the first call to each server after each request for a lock, and each call that writes. The lock's own requests are none.
+    /// Returns the first call to each server after each request for a lock, and each call that
+    /// writes. The lock's own requests are none.
     fn calls(&self) -> Vec<&'l JobStep> {
         let mut all = Vec::from_iter(
             self.kind.steps.iter().filter(|it| !it.is_of_shop && it.id.nth < FIRST_OF_LOOP),

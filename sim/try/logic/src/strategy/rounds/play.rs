@@ -1,20 +1,26 @@
 //! Plays a list of rounds in as few runs as it can.
+//!
+//! Say that the list has 30 rounds, and the stock lasts for 20. The first run plays those, and the
+//! second one the other ten. If a run fails, `confirm` looks for the round that has caused it.
+//!
+//! A round shows nothing unless its jobs have met and its probe has a result. If a whole run is not
+//! enough for that, the round gets a doubt. It is dropped instead if its jobs meet only by chance.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
 use fencepost_search::table::{ALL_LIMITS, EVERYDAY};
-use fencepost_world::judge::Level;
+use fencepost_world::judge::{Level, ViolationKind};
 use fencepost_world::words::count;
 
+use super::backlog::Backlog;
 use super::confirm::{Confirmed, confirm};
 use super::list::{Wanted, is_rare};
-use super::measure;
-use crate::bounds::LEAST_STUCK;
+use super::{fit, measure};
 use crate::checkers::{Doubt, Probed, doubt, probed};
 use crate::log::{End, Log, Missed, Played};
-use crate::plan::{Faults, Plan, Reading, Role, Round, Rounds};
+use crate::plan::{Faults, JobKind, Plan, Reading, Role, Round, Rounds, Workload};
 use crate::strategy::results::{CaseResults, FaultResult};
 use crate::strategy::runner::{Judged, RunError, Runner, run_unless_stopped};
 use crate::time::{Time, size_in_words};
@@ -35,7 +41,8 @@ pub struct Player<'r> {
     plan: Plan,
     /// The settings of each run.
     rounds: Rounds,
-    /// Whether the jobs have all the work on the data. Otherwise the faults have to follow the holds too.
+    /// Whether the jobs have all the work on the data.
+    /// Otherwise the faults have to follow the holds too.
     pub sees_all: bool,
     /// The results by the name of their fault.
     pub parts: Vec<CaseResults>,
@@ -43,7 +50,8 @@ pub struct Player<'r> {
 }
 
 impl<'r> Player<'r> {
-    /// `first` is a run of `plan` without faults. Most services need another one, in which the requests come one at a time.
+    /// `first` is a run of `plan` without faults.
+    /// Most services need another one, in which the requests come one at a time.
     pub fn survey(
         runner: &'r dyn Runner,
         plan: &Plan,
@@ -51,11 +59,10 @@ impl<'r> Player<'r> {
         longest_stop: Duration,
     ) -> Result<Survey<'r>, RunError> {
         let settings = runner.settings();
-        if settings.copies_of_each < 2
-            || first.is_some_and(|it| {
-                it.span.time == Time::Real || settings.has_load && it.traffic.calls.is_empty()
-            })
-        {
+        let hides_jobs = |log: &Log| {
+            log.span.time == Time::Real || settings.has_load && log.traffic.calls.is_empty()
+        };
+        if settings.copies_of_each < 2 || first.is_some_and(hides_jobs) {
             return Ok(Survey::NoJobs);
         }
         let reading =
@@ -74,17 +81,15 @@ impl<'r> Player<'r> {
             ..Rounds::default()
         };
         let own = match first {
-            Some(log) if !settings.has_load || measure::shows_each_job(settings, log) => None,
+            Some(log) if !settings.has_load || fit::shows_each_job(settings, log) => None,
             _ => {
                 runner.tell("watching the jobs without faults");
-                run_unless_stopped(
-                    runner,
-                    &if settings.has_load {
-                        plan.with(Faults::InRounds(rounds.clone()))
-                    } else {
-                        plan.clone()
-                    },
-                )?
+                let one_at_a_time = if settings.has_load {
+                    plan.with(Faults::InRounds(rounds.clone()))
+                } else {
+                    plan.clone()
+                };
+                run_unless_stopped(runner, &one_at_a_time)?
             }
         };
         let log = match &own {
@@ -96,20 +101,13 @@ impl<'r> Player<'r> {
         };
         let Some(log) = log else { return Ok(Survey::NoJobs) };
         let workload = measure::workload(settings, log);
-        tracing::debug!(fleets = ?workload.fleets, "the run without faults has shown the jobs");
-        for kind in &workload.kinds {
-            let steps = Vec::from_iter(
-                kind.steps.iter().map(|it| format!("{} ({:?})", it.id.request, it.role)),
-            )
-            .join(", ");
-            tracing::debug!(steps, jobs = kind.count(), items = kind.done.len(), sold_out = kind.sold_out.len(), kind.is_finite, rivals = ?kind.rivals, "a kind of job");
-        }
+        trace(&workload);
         if workload.kinds.is_empty() || workload.kinds.iter().any(|it| it.steps.is_empty()) {
             return Ok(Survey::NoJobs);
         }
         let sees_all = log.shows_data()
-            && measure::is_regular(log, &workload)
-            && !first.is_some_and(|it| measure::works_in_background(settings, it));
+            && fit::is_regular(log, &workload)
+            && !first.is_some_and(|it| fit::works_in_background(settings, it));
         // The lines of a program with one lock still show two holders.
         let lacks_holds = !log.observations.lines.has_any || log.lock.keys.len() > 1;
         plan.reading = Reading {
@@ -125,7 +123,7 @@ impl<'r> Player<'r> {
             rounds,
             sees_all,
             parts: Vec::new(),
-            runs: own.iter().len() as u64,
+            runs: u64::from(own.is_some()),
         })))
     }
 
@@ -142,7 +140,7 @@ impl<'r> Player<'r> {
     /// Whether a stored function may find its last piece without a sign in the traffic.
     pub fn has_hidden_work(&self) -> bool {
         let real = &self.runner.settings().servers.real;
-        let is_hidden = |kind: &&crate::plan::JobKind| {
+        let is_hidden = |kind: &&JobKind| {
             kind.sold_out.is_empty() && kind.steps.iter().all(|it| it.role != Role::Take)
         };
         let mut steps =
@@ -159,36 +157,34 @@ impl<'r> Player<'r> {
     /// Returns the run of a saved plan. `None` if the program no longer has its steps.
     pub fn replay(&mut self, saved: &Rounds) -> Result<Option<Judged>, RunError> {
         let workload = self.rounds.workload.clone();
-        (self.rounds.keeps_schedule, self.runs) = (saved.keeps_schedule, self.runs + 1);
-        if !saved.list.iter().all(|round| {
+        self.rounds.keeps_schedule = saved.keeps_schedule;
+        self.runs += 1;
+        let has_step = |round: &Round| {
             workload.kinds.get(round.kind).is_some_and(|it| it.place_of(&round.step).is_some())
-        }) {
+        };
+        if !saved.list.iter().all(has_step) {
             return Ok(None);
         }
-        run_unless_stopped(
-            self.runner,
-            &self.plan.with(Faults::InRounds(Rounds { workload, ..saved.clone() })),
-        )
+        self.run(Rounds { workload, ..saved.clone() })
+    }
+
+    fn run(&self, rounds: Rounds) -> Result<Option<Judged>, RunError> {
+        run_unless_stopped(self.runner, &self.plan.with(Faults::InRounds(rounds)))
     }
 
     /// Plays the rounds for these faults, until the program gets stuck or loses data.
     pub fn play(&mut self, wanted: &Wanted) -> Result<(), RunError> {
-        let mut left = wanted.rounds(&self.rounds.workload, &self.runner.settings().servers);
-        let (total, runs_before, mut idle_runs) = (left.len(), self.runs, 0);
+        let all = wanted.rounds(&self.rounds.workload, &self.runner.settings().servers);
+        let total = all.len();
+        let mut backlog = Backlog::new(all);
+        let runs_before = self.runs;
+        let mut idle_runs = 0;
+        // The rank of the worst confirmed failure. Each failed run is above this first value.
         let mut worst = (false, Level::LosesData);
-        // Whether the first of the rounds that are left has failed a hasty probe.
-        let (mut is_suspect, mut before_suspect) = (false, Vec::new());
-        while !left.is_empty() && idle_runs < MOST_IDLE_RUNS {
-            self.tell(total, left.len(), self.runs - runs_before);
-            let rounds = Rounds {
-                list: left[..if is_suspect { 1 } else { left.len() }].to_vec(),
-                ..self.rounds.clone()
-            };
-            let Some(run) =
-                run_unless_stopped(self.runner, &self.plan.with(Faults::InRounds(rounds.clone())))?
-            else {
-                break;
-            };
+        while !backlog.left.is_empty() && idle_runs < MOST_IDLE_RUNS {
+            self.tell(total, backlog.left.len(), self.runs - runs_before);
+            let rounds = Rounds { list: backlog.next_run(), ..self.rounds.clone() };
+            let Some(run) = self.run(rounds.clone())? else { break };
             self.runs += 1;
             let judged = self.with_data_judged(&run, &rounds)?;
             let failed = judged
@@ -196,7 +192,7 @@ impl<'r> Player<'r> {
                 .filter(|it| it.findings.rank() > run.findings.rank())
                 .unwrap_or(&run);
             if failed.findings.rank() > worst {
-                let level = failed.findings.rank().1;
+                let (_, level) = failed.findings.rank();
                 self.runner.announce(&format!("a run has failed ({level}); looking for its round"));
                 match confirm(self.runner, failed, failed.log.plan.rounds().unwrap_or(&rounds))? {
                     Confirmed::ByHolding => {
@@ -205,67 +201,48 @@ impl<'r> Player<'r> {
                     }
                     Confirmed::Failure(smallest) => {
                         worst = smallest.findings.rank();
-                        self.add_failure(*smallest, &left[0]);
+                        self.add_failure(*smallest, &backlog.left[0]);
                     }
                     Confirmed::OnlyByRepeats | Confirmed::ByItself => {}
                 }
             }
             let run = Arc::new(run);
-            let mut done = self.take(&run, &rounds);
+            let mut done = self.keep_results(&run, &rounds);
             if worst >= (true, Level::GetsStuck) {
                 break;
             }
             if done.is_empty() {
                 let entry = run.log.rounds.played.first().map_or(0, |it| it.entry);
                 done = self.give_up(entry, &run.log, &rounds);
-                let is_of_service = |it: &Round| {
-                    rounds.workload.fleets[rounds.workload.kinds[it.kind].fleet].is_service
-                        && it.rival == 0
-                };
-                left.extend(
-                    done.iter()
-                        .filter_map(|it| rounds.list[*it].alone())
-                        .filter(is_of_service)
-                        .filter(|_| run.log.rounds.played.is_empty()),
-                );
+                if run.log.rounds.played.is_empty() {
+                    backlog.retry_alone(&done, &rounds);
+                }
                 idle_runs += usize::from(self.results().any(|it| it.doubt.is_some()));
             }
-            // It has passed alone. So the lease is long, or the earlier rounds have added up to its failure.
-            self.rounds.is_hasty &= !is_suspect;
-            let suspect =
-                suspect(&run.log, &rounds).filter(|it| done.insert(*it)).map(|it| left[it].clone());
-            if is_suspect {
-                left.splice(1..1, before_suspect.drain(..));
-            } else if suspect.is_some() {
-                before_suspect =
-                    run.log.rounds.played.iter().map(|it| left[it.entry].clone()).collect();
+            if backlog.has_suspect {
+                // It has passed alone.
+                // So the lease is long, or the earlier rounds have added up to its failure.
+                self.rounds.is_hasty = false;
             }
-            let mut places = 0..;
-            left.retain(|_| places.next().is_some_and(|it| !done.contains(&it)));
-            is_suspect = suspect.is_some();
-            left.splice(..0, suspect);
+            backlog.advance(done, &run.log, &rounds);
         }
         Ok(())
     }
 
-    /// If `--verify` has failed after a run that was broken off, it returns the run without its last round.
+    /// If `--verify` has failed after a run that was broken off, it returns the run without its
+    /// last round.
     fn with_data_judged(
         &mut self,
         Judged { log, .. }: &Judged,
         rounds: &Rounds,
     ) -> Result<Option<Judged>, RunError> {
         let earlier = log.rounds.played.len().saturating_sub(1);
-        if !log.rounds.is_broken_off
-            || earlier == 0
-            || log.verification.as_ref().is_none_or(|it| it.passed)
-        {
+        let has_verify_failed = log.verification.as_ref().is_some_and(|it| !it.passed);
+        if !log.rounds.is_broken_off || earlier == 0 || !has_verify_failed {
             return Ok(None);
         }
         self.runs += 1;
-        run_unless_stopped(
-            self.runner,
-            &self.plan.with(Faults::InRounds(Rounds { most: Some(earlier), ..rounds.clone() })),
-        )
+        self.run(Rounds { most: Some(earlier), ..rounds.clone() })
     }
 
     fn tell(&self, total: usize, left: usize, runs: u64) {
@@ -291,62 +268,49 @@ impl<'r> Player<'r> {
     }
 
     /// Keeps the rounds that count. Returns the places of those that need no further run.
-    fn take(&mut self, run: &Arc<Judged>, rounds: &Rounds) -> BTreeSet<usize> {
-        let (settings, log, mut done) = (self.runner.settings(), &run.log, BTreeSet::new());
+    fn keep_results(&mut self, run: &Arc<Judged>, rounds: &Rounds) -> BTreeSet<usize> {
+        let settings = self.runner.settings();
+        let log = &run.log;
+        let violations = &run.findings.verdict.violations;
+        let mut done = BTreeSet::new();
         for played in &log.rounds.played {
             let round = &rounds.list[played.entry];
-            let during = run
-                .findings
-                .verdict
-                .violations
-                .iter()
-                .filter(|it| (played.began..=played.ended).contains(&it.at));
+            let during =
+                violations.iter().filter(|it| (played.began..=played.ended).contains(&it.at));
             let accepted =
                 BTreeSet::from_iter(during.map(|it| it.kind).filter(|it| settings.accepts(*it)));
             let is_judged = match probed(settings, log, rounds, played) {
                 Probed::Recovered => true,
-                Probed::Stuck(..) => {
-                    settings.accepts(fencepost_world::judge::ViolationKind::StuckLock)
-                }
+                Probed::Stuck(..) => settings.accepts(ViolationKind::StuckLock),
                 Probed::Unknown => false,
             };
-            if is_judged
-                && played.has_met(round, &log.rounds.jobs, &rounds.workload)
-                && done.insert(played.entry)
-            {
+            let counts = is_judged && played.has_met(round, &log.rounds.jobs, &rounds.workload);
+            if counts && done.insert(played.entry) {
                 let run = (!accepted.is_empty() && !run.findings.has_failed).then(|| run.clone());
                 self.add(round, FaultResult { kinds: accepted, run, ..tried(round, Some(played)) });
             }
         }
-        // Some steps come only with a rival, or with a cold cache.
-        let is_optional = |round: &Round| {
-            let kind = &rounds.workload.kinds[round.kind];
-            round.hits_waiter.is_some()
-                || kind.place_of(&round.step).is_some_and(|it| {
-                    kind.steps[it].is_optional || kind.steps[it].role < Role::Write
-                })
-        };
-        done.extend(
-            log.rounds
-                .missed
-                .iter()
-                .filter(|it| it.1 == Missed::NoStep && is_optional(&rounds.list[it.0]))
-                .map(|it| it.0),
-        );
+        for &(entry, why) in &log.rounds.missed {
+            if why == Missed::NoStep && is_optional(&rounds.list[entry], &rounds.workload) {
+                done.insert(entry);
+            }
+        }
         done
     }
 
-    /// A round has not counted although it had all the work of a run. Returns it and those that need the same jobs.
+    /// A round has not counted although it had all the work of a run.
+    /// Returns it and those that need the same jobs.
     fn give_up(&mut self, entry: usize, log: &Log, rounds: &Rounds) -> BTreeSet<usize> {
-        let (round, played) =
-            (&rounds.list[entry], log.rounds.played.iter().rfind(|it| it.entry == entry));
+        let round = &rounds.list[entry];
+        let played = log.rounds.played.iter().rfind(|it| it.entry == entry);
         let has_met =
             played.is_some_and(|it| it.has_met(round, &log.rounds.jobs, &rounds.workload));
         let more_work = match self.runner.settings().has_load {
             _ if log.span.end == End::Limit => "Raise `--limit`.",
             _ if log.span.end == End::Full => "Let a copy that waits ask less often under test.",
             true => {
-                "Let the load order the same item from several copies at the same time, and go on after an error."
+                "Let the load order the same item from several copies at the same time, \
+                 and go on after an error."
             }
             false => {
                 "Give the copies more work on the same items, and let them go on after an error."
@@ -372,10 +336,9 @@ impl<'r> Player<'r> {
         let is_alike = |it: &Round| {
             (it.kind, it.rival, it.is_last_piece) == (round.kind, round.rival, round.is_last_piece)
         };
+        let lacks_jobs = is_extra || played.is_none();
         (0..rounds.list.len())
-            .filter(|it| {
-                *it == entry || (is_extra || played.is_none()) && is_alike(&rounds.list[*it])
-            })
+            .filter(|it| *it == entry || lacks_jobs && is_alike(&rounds.list[*it]))
             .collect()
     }
 
@@ -408,16 +371,27 @@ impl<'r> Player<'r> {
     }
 }
 
-/// Returns the place of the round whose hasty probe has ended the run, although work was left.
-fn suspect(log: &Log, rounds: &Rounds) -> Option<usize> {
-    let (last, jobs) = (log.rounds.played.iter().skip(1).next_back()?, &log.rounds.jobs);
-    let kind = &rounds.workload.kinds[rounds.list[last.entry].kind];
-    let has_failed =
-        last.ended >= last.healed? + LEAST_STUCK && !last.unserved(jobs, kind).is_empty();
-    (rounds.is_hasty
-        && has_failed
-        && !last.may_lack_work(jobs, kind, &rounds.workload.fleets[kind.fleet]))
-    .then_some(last.entry)
+fn trace(workload: &Workload) {
+    tracing::debug!(fleets = ?workload.fleets, "the run without faults has shown the jobs");
+    for kind in &workload.kinds {
+        let steps = kind.steps.iter().map(|it| format!("{} ({:?})", it.id.request, it.role));
+        tracing::debug!(
+            steps = Vec::from_iter(steps).join(", "),
+            jobs = kind.count(),
+            items = kind.done.len(),
+            sold_out = kind.sold_out.len(),
+            kind.is_finite,
+            rivals = ?kind.rivals,
+            "a kind of job"
+        );
+    }
+}
+
+/// Whether a job may lack the step of a round. Some come only with a rival, or with a cold cache.
+fn is_optional(round: &Round, workload: &Workload) -> bool {
+    let kind = &workload.kinds[round.kind];
+    let step = kind.place_of(&round.step).map(|it| &kind.steps[it]);
+    round.hits_waiter.is_some() || step.is_some_and(|it| it.is_optional || it.role < Role::Write)
 }
 
 /// Returns the result of a round that has done no harm.

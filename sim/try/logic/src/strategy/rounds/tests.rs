@@ -68,7 +68,8 @@ fn the_pause_before_the_write_comes_first_and_the_crashes_last() {
     );
 }
 
-/// The first job gets a crash. Returns the result of a probe of this length, and whether a rival has come.
+/// The first job gets a crash.
+/// Returns the result of a probe of this length, and whether a rival has come.
 fn after_crash(later: &str, seconds: u64) -> (Probed, bool) {
     let (workload, mut log) = (Arc::new(workload()), log(&format!("1 takes 7, {later}")));
     let first = with(log.traffic.clone(), |it| it.exchanges.truncate(1));

@@ -1,0 +1,135 @@
+//! Lets the job of a round run up to its step, and finds the request that gets the fault.
+//!
+//! For a pause before `SET stock`, the job sends `SET lock NX` and `GET stock` while its rival is
+//! held back. If the fault is for the rival, the job stops at its step, and the rival runs.
+//!
+//! It cannot choose the path of a job. A round is missed if several jobs end without its step.
+
+use std::collections::BTreeSet;
+
+use fencepost_search::Phase;
+use tracing::debug;
+
+use super::{MOST_TRIES, QUIET, Stage, State};
+use crate::log::{Job, Missed, Played};
+use crate::plan::{Item, Round, StepId};
+use crate::schedule::rounds::current::{Current, Holder, find_hit};
+use crate::schedule::rounds::fault::{Faults, Hit};
+use crate::schedule::rounds::turn::Turn;
+
+impl State {
+    pub(super) fn approach(&mut self, mut current: Current, turn: &mut Turn<'_>) -> Stage {
+        let round = &turn.plan.list[current.entry];
+        let fleet = turn.fleet(round);
+        if !fleet.is_service {
+            self.feed(turn);
+        }
+        if current.awaits_slow_rival(turn) {
+            return Stage::Approach(current);
+        }
+        if current.holder.is_none() {
+            current.find_holder(round, turn);
+        }
+        let Some(Holder { hit: own, since }) = current.holder.clone() else {
+            return self.await_step(current, turn);
+        };
+        let item = current.pair.item.clone().or_else(|| turn.jobs().all[own.job?].item.clone());
+        let hit = match round.hits_waiter {
+            None => own,
+            Some(earlier) => {
+                current.let_rival_begin(turn);
+                let is_stopped = current.stop_holder(turn)
+                    || fleet.has_leader && !turn.is_past(since + QUIET + 2 * fleet.period);
+                match find_waiter(round, &current.pair.rivals, &item, earlier, turn) {
+                    Some(hit) => hit,
+                    None if is_stopped => return Stage::Approach(current),
+                    None => return self.miss_later_steps_of_rival(round, turn),
+                }
+            }
+        };
+        let played = Played {
+            entry: current.entry,
+            copy: hit.copy,
+            job: hit.job,
+            request: hit.request.clone(),
+            item,
+            first_job: current.first_job,
+            began: turn.now,
+            ..Played::default()
+        };
+        Stage::Fault(current, played, Faults::new(round, hit, turn))
+    }
+
+    /// No job is at the step yet. The round waits, unless the job has ended or the time is up.
+    fn await_step(&mut self, current: Current, turn: &mut Turn<'_>) -> Stage {
+        let round = &turn.plan.list[current.entry];
+        let fleet = turn.fleet(round);
+        current.hold_rivals(round, turn);
+        let is_late =
+            turn.is_past(self.since + QUIET + 3 * (fleet.period + turn.kind(round).length));
+        let is_recent = |job: &&Job| job.last > self.since || job.began >= self.since;
+        let recent_jobs =
+            |copy: &usize| turn.jobs().latest(*copy).map(|(_, job)| job).take_while(is_recent);
+        // A leader's job may have passed the step already.
+        let had_chance =
+            |job: &Job| fleet.is_service || job.work.is_some() && job.began >= self.since;
+        let ended = current
+            .candidates()
+            .iter()
+            .flat_map(recent_jobs)
+            .find(|it| it.is_over && had_chance(it));
+        let why = match ended {
+            Some(job) if job.work.is_some() => Missed::NoStep,
+            None if !is_late => return Stage::Approach(current),
+            _ => Missed::NoJob,
+        };
+        self.miss(current.entry, why, turn)
+    }
+
+    /// A rival that has too few requests for this round has no later ones either.
+    fn miss_later_steps_of_rival(&mut self, round: &Round, turn: &mut Turn<'_>) -> Stage {
+        let is_later = |entry: &usize| {
+            let other = &turn.plan.list[*entry];
+            other.kind == round.kind
+                && other.hits_waiter >= round.hits_waiter
+                && (other.phase == round.phase || round.phase == Phase::Sent)
+        };
+        let later = Vec::from_iter(self.due.keys().copied().filter(is_later));
+        debug!(at = %turn.now, ?later, "the rival has no such step");
+        self.due.retain(|it, _| !later.contains(it));
+        turn.record.missed.extend(later.into_iter().map(|it| (it, Missed::NoStep)));
+        Stage::LineUp
+    }
+
+    fn miss(&mut self, entry: usize, why: Missed, turn: &mut Turn<'_>) -> Stage {
+        debug!(at = %turn.now, entry, ?why, "the job has not come to the step");
+        if self.due[&entry] >= MOST_TRIES {
+            self.due.remove(&entry);
+            turn.record.missed.push((entry, why));
+            if why == Missed::NoJob && !turn.record.played.is_empty() {
+                return Stage::Finish;
+            }
+        }
+        Stage::LineUp
+    }
+}
+
+/// Returns the request of a rival on the item that follows `earlier` different requests.
+fn find_waiter(
+    round: &Round,
+    rivals: &[usize],
+    item: &Item,
+    earlier: usize,
+    turn: &Turn<'_>,
+) -> Option<Hit> {
+    let kind = turn.kind(round);
+    let matters = |step: &StepId| kind.place_of(step).is_none_or(|it| kind.steps[it].matters());
+    let may_be_on_item =
+        |job: &&Job| job.item.is_none() || job.item == *item || turn.fleet(round).has_leader;
+    let is_wanted = |copy: usize, step: &StepId| {
+        let Some(job) = turn.jobs().open_job(copy).filter(may_be_on_item) else { return false };
+        let shapes = job.steps.iter().filter(|it| matters(&it.id)).map(|it| it.id.shape);
+        matters(step) && BTreeSet::from_iter(shapes).len() == earlier + 1
+    };
+    find_hit(rivals, round.phase, &is_wanted, turn)
+}

@@ -1,0 +1,68 @@
+//! Ends a run after its last round, so that `--verify` sees only whole jobs.
+//!
+//! If the rounds have used 40 of 100 requests, the proxy serves the other 60. Each worker then
+//! stands still before its next job. Both waits have a limit, so a job that hangs stays half done.
+
+use fencepost_search::table::EVERYDAY;
+
+use super::{QUIET, Stage, State};
+use crate::bounds::LEAST_STUCK;
+use crate::lease::LONGEST_LEASE;
+use crate::log::{End, Played};
+use crate::schedule::rounds::turn::Turn;
+use crate::schedule::view::{MOST_MEMORY, Process};
+
+impl State {
+    pub(super) fn finish(&mut self, turn: &mut Turn<'_>) -> Stage {
+        let have_all_ended = turn.view.processes.iter().all(|it| *it == Process::Ended);
+        if self.is_out_of_time(turn) || turn.view.memory > MOST_MEMORY || have_all_ended {
+            return Stage::Close;
+        }
+        if !turn.has_load_ended() || turn.is_serving() {
+            if turn.commands.is_empty() && turn.serve_in_turn() {
+                self.since = turn.now;
+            }
+            let load_hangs = turn.now > self.since + 2 * LONGEST_LEASE;
+            return if load_hangs { Stage::Close } else { Stage::Finish };
+        }
+        let awaits_item = turn.record.played.iter().any(|it| is_asked_in_vain(it, turn));
+        let kinds = &turn.plan.workload.kinds;
+        let mut endless = (0..kinds.len()).filter(|it| !kinds[*it].is_finite).peekable();
+        let is_done = turn.view.load.is_none()
+            && endless.peek().is_some()
+            && endless.all(|it| turn.work_left(it, &None) == 0);
+        let is_late = turn.now > self.since + 2 * LONGEST_LEASE
+            || turn.view.load.is_some() && turn.now > self.since + LEAST_STUCK;
+        let may_close = is_done || is_late || self.is_quiet(QUIET, turn);
+        if may_close && !awaits_item { Stage::Close } else { Stage::Finish }
+    }
+
+    /// A copy that is killed between two writes would leave data that `--verify` calls lost.
+    pub(super) fn close(&self, turn: &mut Turn<'_>) -> Stage {
+        let length = turn.plan.workload.kinds.iter().map(|it| it.length).max().unwrap_or_default();
+        let between_jobs =
+            Vec::from_iter(turn.next.iter().filter(|it| it.begins_job).map(|it| it.unsent));
+        for unsent in &between_jobs {
+            turn.hold_copy(unsent, 2 * LONGEST_LEASE);
+        }
+        let at_work =
+            turn.view.running().filter(|copy| between_jobs.iter().all(|it| it.copy != *copy));
+        let last = at_work.filter_map(|it| turn.jobs().open_job(it)).map(|it| it.last).max();
+        let is_still = last.is_none_or(|it| turn.is_past(it + 2 * length + EVERYDAY));
+        match is_still || turn.now > self.since + QUIET + 4 * length {
+            true if turn.view.memory > MOST_MEMORY => Stage::Over(End::Full),
+            true if self.is_out_of_time(turn) => Stage::Over(End::Limit),
+            true => Stage::Over(End::Calm),
+            false => Stage::Close,
+        }
+    }
+}
+
+/// A worker may put a refused item back into its queue, and pass its probe with other ones.
+fn is_asked_in_vain(played: &Played, turn: &Turn<'_>) -> bool {
+    let round = &turn.plan.list[played.entry];
+    let Some(job) = played.still_refused(turn.jobs(), turn.kind(round)) else { return false };
+    let may_still_expire = job.last < played.ended + LONGEST_LEASE;
+    let may_ask_again = turn.now < job.last + QUIET + 2 * turn.fleet(round).period;
+    may_still_expire && may_ask_again
+}

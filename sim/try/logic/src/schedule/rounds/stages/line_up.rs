@@ -1,0 +1,181 @@
+//! Picks the next round and its two jobs.
+//!
+//! If the load orders item 7 from two copies, the proxy passes one request on and keeps the other.
+//! Workers get no requests, so they are held back until two of them come to the same item.
+//!
+//! It cannot make a job come. The run ends if the work runs out, or if no pair comes for too long.
+
+use std::collections::BTreeSet;
+
+use fencepost_product::Act;
+use fencepost_search::table::EVERYDAY;
+use tracing::debug;
+
+use super::{MOST_OTHER_JOBS, Stage, State};
+use crate::bounds::{LEAST_STUCK, SLOW_START};
+use crate::plan::Round;
+use crate::schedule::rounds::current::{Current, SlowEntry};
+use crate::schedule::rounds::turn::{Pair, Turn};
+use crate::schedule::view::{Command, Process};
+
+impl State {
+    pub(super) fn line_up(&mut self, turn: &mut Turn<'_>) -> Stage {
+        let list = &turn.plan.list;
+        let mut entries = self.next_entries(turn);
+        let is_enough = turn.plan.most == Some(turn.record.played.len());
+        if entries.is_empty() || is_enough || turn.view.is_half_full() || self.is_out_of_time(turn)
+        {
+            return Stage::Finish;
+        }
+        let first = &list[entries[0]];
+        let fleet = turn.fleet(first);
+        let is_back =
+            |copy: usize| turn.view.processes[copy] == Process::Runs && turn.listens(copy);
+        let has_ended = |copy: usize| turn.view.processes[copy] == Process::Ended;
+        let are_ready = fleet.copies.clone().all(|it| is_back(it) || has_ended(it));
+        let lacks_pair = fleet.copies.clone().filter(|it| !has_ended(*it)).count() < 2;
+        let is_start_overdue = !are_ready && turn.now > self.since + 2 * SLOW_START;
+        if lacks_pair || is_start_overdue || fleet.is_service && turn.has_load_ended() {
+            return Stage::Finish;
+        }
+        entries.retain(|it| turn.fleet(&list[*it]).copies == fleet.copies);
+        let found = match fleet.is_service {
+            true if !are_ready || turn.is_serving() || !turn.commands.is_empty() => None,
+            true => pick_requests(&entries, turn),
+            false => self.pick_workers(&entries, turn).filter(|_| are_ready),
+        };
+        match found {
+            Some((entry, pair)) => self.begin_round(entry, pair, turn),
+            None if !fleet.is_service && self.awaits_workers_in_vain(first, turn) => Stage::Finish,
+            None => Stage::LineUp,
+        }
+    }
+
+    /// Returns the places of the rounds that may come next.
+    /// Of the rounds that need the same two jobs, the first one comes first.
+    fn next_entries(&self, turn: &Turn<'_>) -> Vec<usize> {
+        let mut known = BTreeSet::new();
+        let may_be_next = |entry: &usize| {
+            let round = &turn.plan.list[*entry];
+            let has_work = !turn.kind(round).is_finite || turn.work_left(round.kind, &None) > 0;
+            has_work && known.insert((round.kind, round.rival, round.is_last_piece, round.is_alone))
+        };
+        self.due.keys().copied().filter(may_be_next).collect()
+    }
+
+    fn awaits_workers_in_vain(&self, round: &Round, turn: &mut Turn<'_>) -> bool {
+        let is_quiet = self.is_quiet(LEAST_STUCK, turn);
+        let jobs = turn.jobs();
+        let time_to_start = SLOW_START * u32::from(jobs.all.is_empty());
+        let is_idle = is_quiet && turn.now > self.began.unwrap_or_default() + time_to_start;
+        // The workers may never come to a rare kind of job, or to a last piece again.
+        let other_jobs = jobs.worked.iter().filter(|it| jobs.all[**it].began > self.since).count();
+        is_idle || other_jobs > turn.kind(round).count() + MOST_OTHER_JOBS
+    }
+
+    fn begin_round(&mut self, entry: usize, pair: Pair, turn: &mut Turn<'_>) -> Stage {
+        let round = &turn.plan.list[entry];
+        assert!(
+            pair.victim.is_none_or(|it| !pair.rivals.contains(&it)),
+            "a copy is not its own rival"
+        );
+        debug!(
+            at = %turn.now,
+            entry,
+            fault = round.row.name,
+            phase = ?round.phase,
+            step = round.step.request,
+            victim = ?pair.victim,
+            rivals = ?pair.rivals,
+            "a round begins"
+        );
+        let jobs = turn.jobs();
+        let at_work = turn.fleet(round).copies.clone().filter(|it| jobs.open_job(*it).is_some());
+        let first_job = at_work.filter_map(|it| jobs.current(it)).min().unwrap_or(jobs.all.len());
+        let entry_of_rival = slow_entry(round, turn);
+        if let Some([victim, rival]) = pair.requests {
+            turn.send(Command::Forward(victim));
+            if entry_of_rival.is_some() {
+                turn.send(Command::Forward(rival));
+            }
+        }
+        *self.due.entry(entry).or_default() += 1;
+        self.restarts = 0;
+        Stage::Approach(Current {
+            entry,
+            pair,
+            first_job,
+            has_rival_begun: round.is_alone,
+            entry_of_rival,
+            holder: None,
+        })
+    }
+
+    fn pick_workers(&mut self, entries: &[usize], turn: &mut Turn<'_>) -> Option<(usize, Pair)> {
+        self.feed(turn);
+        let list = &turn.plan.list;
+        let has_last_piece = |round: &Round| {
+            round.is_last_piece && turn.kind(round).sold_out.iter().any(|it| turn.suits(round, it))
+        };
+        let entry =
+            entries.iter().copied().find(|it| has_last_piece(&list[*it])).unwrap_or(entries[0]);
+        let round = &list[entry];
+        let fleet = turn.fleet(round);
+        if round.is_last_piece && !has_last_piece(round) {
+            turn.take_turns(round);
+            return None;
+        }
+        let running = Vec::from_iter(turn.view.running().filter(|it| fleet.copies.contains(it)));
+        let last_job = turn.jobs().done(round.kind).last();
+        if fleet.has_leader {
+            // The standbys may start later than the leader.
+            let leader = last_job.filter(|it| it.last > self.since + EVERYDAY)?.copy;
+            let rivals = running.into_iter().filter(|it| *it != leader).collect();
+            return Some((entry, Pair { victim: Some(leader), rivals, ..Pair::default() }));
+        }
+        // Workers that cannot be lined up may still meet by themselves.
+        let is_late = last_job.is_some()
+            && !round.is_last_piece
+            && turn.now > self.since + 2 * (turn.longest_hold(round) + fleet.period);
+        let any_workers = is_late.then(|| Pair { rivals: running, ..Pair::default() });
+        let pair = turn.line_up(round, self.due[&entry]).or(any_workers)?;
+        Some((entry, pair))
+    }
+}
+
+/// Returns where the rival waits, if it is so slow that it has to start together with the job.
+fn slow_entry(round: &Round, turn: &Turn<'_>) -> Option<SlowEntry> {
+    let kind = turn.kind(round);
+    let place = kind.slow_entry()?;
+    let needs_rival_at_fault = !round.hits_copy_with(Act::Kill) && !round.is_alone;
+    let is_before_fault = Some(place) <= kind.place_of(&round.step);
+    if !(turn.fleet(round).is_service && needs_rival_at_fault && is_before_fault) {
+        return None;
+    }
+    let step = &kind.steps[place];
+    let longest_wait = if turn.plan.keeps_schedule {
+        turn.plan.longest_stop
+    } else {
+        2 * (step.latest + kind.length)
+    };
+    Some(SlowEntry { step: step.id.clone(), longest_wait })
+}
+
+/// Returns the round whose two requests come first, once they are there.
+/// The last piece cannot wait.
+fn pick_requests(entries: &[usize], turn: &mut Turn<'_>) -> Option<(usize, Pair)> {
+    let list = &turn.plan.list;
+    let all = entries.iter().filter_map(|it| Some((*it, turn.find_requests(&list[*it])?)));
+    let first = all.min_by_key(|(entry, ([victim, rival], _))| {
+        (victim.number.max(rival.number), !list[*entry].is_last_piece)
+    });
+    let Some((entry, (slots, item))) = first else {
+        turn.serve_in_turn();
+        return None;
+    };
+    let pair = turn.pair_of(slots, item);
+    if pair.is_none() {
+        turn.advance_to(&slots);
+    }
+    Some((entry, pair?))
+}

@@ -1,0 +1,350 @@
+//! Leads each round from one stage to the next, and ends the run.
+//!
+//! Take a pause before `SET stock`. `LineUp` waits for two jobs on the same item. `Approach` lets
+//! one of them run up to that request. `Fault` pauses it, and lets the rival run. `Probe` asks for
+//! the item again. The next round then lines up. `Finish` and `Close` follow the last one.
+//!
+//! Rounds never overlap. A run may end before all of them are played, and the strategy then starts
+//! another run.
+
+mod approach;
+mod ending;
+mod line_up;
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use fencepost_product::Act;
+use fencepost_search::table::NO_ANSWER;
+use fencepost_world::SimTime;
+use tracing::debug;
+
+use super::current::Current;
+use super::fault::Faults;
+use super::probe::Probe;
+use super::turn::{Next, Turn, Waits};
+use crate::bounds::LEAST_STUCK;
+use crate::lease::LONGEST_LEASE;
+use crate::log::{End, Played, RoundsRecord};
+use crate::plan::Rounds;
+use crate::schedule::injected::COPY_RESTARTS_AFTER;
+use crate::schedule::view::{Commands, MOST_MEMORY, Process, View};
+use crate::settings::Settings;
+use crate::time::TICK;
+
+/// A round gets so many pairs of jobs in one run.
+const MOST_TRIES: usize = 4;
+/// Workers do so many jobs more than in the run without faults while a round waits for its pair.
+const MOST_OTHER_JOBS: usize = 100;
+/// A copy that fails at each start is not started for ever.
+const MOST_RESTARTS: usize = 6;
+/// The copies have done their work when they have done none for this long, and for a few of their
+/// rests.
+const QUIET: Duration = Duration::from_secs(5);
+
+enum Stage {
+    LineUp,
+    Approach(Current),
+    Fault(Current, Played, Faults),
+    Probe(Current, Played, Faults, Probe),
+    /// The copies do the rest of their work, since `--verify` may ask for all of it.
+    Finish,
+    /// Each worker ends its job.
+    Close,
+    Over(End),
+}
+
+pub struct InRounds<'p> {
+    settings: &'p Settings,
+    plan: &'p Rounds,
+    record: RoundsRecord,
+    state: State,
+    pub waits: Waits,
+    /// When each process that stands still goes on. It is zero while the process is still held.
+    resumes: BTreeMap<usize, SimTime>,
+}
+
+struct State {
+    stage: Stage,
+    /// When the run began, and when the stage did.
+    began: Option<SimTime>,
+    since: SimTime,
+    /// The places of the rounds that are still to come, each with its tries so far.
+    due: BTreeMap<usize, usize>,
+    restarts: usize,
+    /// When the load has last given the workers something to do.
+    fed: SimTime,
+}
+
+impl<'p> InRounds<'p> {
+    pub fn new(settings: &'p Settings, plan: &'p Rounds) -> Self {
+        assert!(
+            plan.list.iter().all(|it| it.kind < plan.workload.kinds.len()),
+            "each round has its kind of job"
+        );
+        let due = (0..plan.list.len()).map(|it| (it, 0)).collect();
+        let state = State {
+            stage: Stage::LineUp,
+            began: None,
+            since: SimTime::ZERO,
+            due,
+            restarts: 0,
+            fed: SimTime::ZERO,
+        };
+        Self {
+            settings,
+            plan,
+            record: RoundsRecord::default(),
+            state,
+            waits: Waits::default(),
+            resumes: BTreeMap::new(),
+        }
+    }
+
+    pub fn turn(&mut self, view: &View<'_>, commands: &mut Commands) {
+        let Self { settings, plan, ref mut record, .. } = *self;
+        let now = view.now;
+        record.jobs.follow(view.traffic, &plan.workload, now);
+        for copy in (0..view.processes.len()).filter(|it| view.processes[*it] != Process::Runs) {
+            record.jobs.end(copy);
+        }
+        let next = Vec::from_iter(view.unsent.iter().map(|unsent| {
+            let (step, begins_job) = record.jobs.next_step(
+                unsent.copy,
+                &unsent.request,
+                &unsent.server,
+                view.traffic,
+                &plan.workload,
+                unsent.since,
+            );
+            Next { unsent, step, begins_job }
+        }));
+        // The runner may hear of a stall only after the next turn.
+        let stall = self.waits.stall.take().filter(|(_, until)| *until > now);
+        let waits = Waits { stall, ..Waits::default() };
+        let mut turn = Turn {
+            now,
+            view,
+            settings,
+            plan,
+            next: &next,
+            record: &mut self.record,
+            commands,
+            waits,
+        };
+        self.state.turn(&mut turn);
+        assert!(
+            turn.waits.copies.iter().all(|it| *it < view.processes.len()),
+            "only a copy stands still"
+        );
+        // A process goes on when its request has had the time for an answer.
+        // It has not begun to wait before that.
+        self.resumes.extend(turn.waits.copies.iter().map(|it| (*it, SimTime::ZERO)));
+        let held = std::mem::take(&mut turn.waits.copies);
+        self.resumes.retain(|copy, at| {
+            if !held.contains(copy) && *at == SimTime::ZERO {
+                *at = now + TICK;
+            }
+            held.contains(copy) || !turn.is_past(*at)
+        });
+        turn.waits.copies = self.resumes.keys().copied().collect();
+        self.waits = turn.waits;
+    }
+
+    pub const fn end(&self) -> Option<End> {
+        if let Stage::Over(end) = self.state.stage { Some(end) } else { None }
+    }
+
+    /// A copy has ended with an error. Returns when it starts again, as it would under systemd.
+    pub fn restart(&mut self, now: SimTime) -> Option<SimTime> {
+        self.state.restarts += 1;
+        (self.state.restarts <= MOST_RESTARTS).then_some(now + COPY_RESTARTS_AFTER)
+    }
+
+    pub fn finish(mut self, now: SimTime) -> RoundsRecord {
+        if let Stage::Fault(_, played, _) | Stage::Probe(_, played, ..) = self.state.stage {
+            self.record.played.push(Played { ended: now, ..played });
+        }
+        self.record
+    }
+}
+
+impl State {
+    fn turn(&mut self, turn: &mut Turn<'_>) {
+        if self.began.is_none() {
+            self.began = Some(turn.now);
+            self.since = turn.now;
+        }
+        match &self.stage {
+            Stage::Approach(Current { holder: Some(_), .. }) => {}
+            Stage::Fault(current, played, _) => {
+                let copies = [&current.pair.rivals[..], &[played.copy]].concat();
+                turn.return_answers(Some((played, &copies)));
+            }
+            Stage::Probe(_, played, _, probe) => {
+                turn.return_answers(Some((played, &probe.pending)))
+            }
+            _ => turn.return_answers(None),
+        }
+        // A new stage has its turn at once, since no request may slip through between two of them.
+        loop {
+            let before = std::mem::discriminant(&self.stage);
+            let stall = turn.waits.stall.clone();
+            self.stage = match std::mem::replace(&mut self.stage, Stage::LineUp) {
+                Stage::LineUp => self.line_up(turn),
+                Stage::Approach(current) => self.approach(current, turn),
+                Stage::Fault(current, played, faults) => self.fault(current, played, faults, turn),
+                Stage::Probe(current, played, faults, probe) => {
+                    self.probe(current, played, faults, probe, turn)
+                }
+                Stage::Finish => self.finish(turn),
+                Stage::Close => self.close(turn),
+                over @ Stage::Over(_) => over,
+            };
+            if before == std::mem::discriminant(&self.stage) || matches!(self.stage, Stage::Over(_))
+            {
+                break;
+            }
+            self.since = turn.now;
+            turn.waits = Waits { stall, next_turn: Some(turn.now + TICK), ..Waits::default() };
+        }
+        if matches!(self.stage, Stage::Over(_)) {
+            turn.waits.requests.extend(turn.view.unsent.iter().map(|it| it.id));
+        }
+    }
+
+    fn is_out_of_time(&self, turn: &Turn<'_>) -> bool {
+        let longest =
+            if turn.settings.limit_follows_lease { LONGEST_LEASE } else { turn.settings.limit };
+        let is_fixed_and_over = !turn.settings.limit_follows_lease
+            && self.began.is_some_and(|it| turn.now >= it + longest);
+        is_fixed_and_over || turn.load_clock() > 2 * longest
+    }
+
+    /// The workers may get their jobs from the load.
+    /// It goes on ever more slowly, so that one round does not use it up.
+    fn feed(&mut self, turn: &mut Turn<'_>) {
+        let rest = (self.fed.saturating_since(self.since) / 4)
+            .max(turn.plan.workload.fleets[0].period / 2);
+        if turn.view.proxy.is_some()
+            && turn.commands.is_empty()
+            && turn.is_past(self.fed + rest)
+            && turn.serve_in_turn()
+        {
+            self.fed = turn.now;
+        }
+    }
+
+    fn fault(
+        &mut self,
+        mut current: Current,
+        mut played: Played,
+        mut faults: Faults,
+        turn: &mut Turn<'_>,
+    ) -> Stage {
+        let round = &turn.plan.list[current.entry];
+        self.follow_job(&mut played, turn);
+        // The probe brings the rival of a crash.
+        if !round.hits_copy_with(Act::Kill) && !turn.plan.is_control {
+            current.let_rival_begin(turn);
+        }
+        current.hold_rivals(round, turn);
+        let is_holder_stopped =
+            round.hits_waiter.is_some() && !turn.plan.is_control && current.stop_holder(turn);
+        let are_faults_over = faults.turn(round, &current.pair, &mut played, turn);
+        let is_worker_stopped = is_holder_stopped && !turn.fleet(round).is_service;
+        if !are_faults_over || is_worker_stopped {
+            return Stage::Fault(current, played, faults);
+        }
+        if turn.plan.is_control && turn.fleet(round).is_service && self.due.len() == 1 {
+            // A sale or a login may end while a probe waits for a lease.
+            played.healed = Some(turn.now + LEAST_STUCK);
+        }
+        let probe = Probe::new(round, &current.pair, &mut played, turn);
+        debug!(at = %turn.now, copies = ?probe.pending, "the probe begins");
+        Stage::Probe(current, played, faults, probe)
+    }
+
+    /// Completes the record of a round with what its job has done since.
+    fn follow_job(&mut self, played: &mut Played, turn: &mut Turn<'_>) {
+        let round = &turn.plan.list[played.entry];
+        if !turn.fleet(round).is_service {
+            self.feed(turn);
+        }
+        let jobs = turn.jobs();
+        played.job = played
+            .job
+            .or(jobs.current(played.copy).filter(|it| jobs.all[*it].began >= played.began));
+        if played.item.is_none() && !turn.fleet(round).is_service {
+            played.item = played.job.and_then(|it| jobs.all[it].item.clone());
+        }
+        // A job that a fault has broken off may have used up its piece.
+        let may_share_item = |other: &&Played| {
+            other.item == played.item || other.item.is_none() || played.item.is_none()
+        };
+        let is_broken_off =
+            |other: &&Played| other.job.is_some_and(|it| jobs.all[it].work.is_none());
+        let so_far = turn.record.played.iter().chain([&*played]);
+        let broken = so_far.filter(may_share_item).filter(is_broken_off);
+        if played.ran_out.is_none() && turn.work_left(round.kind, &played.item) <= broken.count() {
+            played.ran_out = Some(turn.now);
+        }
+    }
+
+    fn probe(
+        &mut self,
+        current: Current,
+        mut played: Played,
+        faults: Faults,
+        mut probe: Probe,
+        turn: &mut Turn<'_>,
+    ) -> Stage {
+        let round = &turn.plan.list[current.entry];
+        self.follow_job(&mut played, turn);
+        let is_cut_short = self.is_out_of_time(turn) || turn.view.memory > MOST_MEMORY;
+        if !probe.turn(round, &mut played, turn) && !is_cut_short {
+            return Stage::Probe(current, played, faults, probe);
+        }
+        faults.lasting.into_iter().for_each(|it| turn.commands.end(it));
+        played.ended = turn.now;
+        assert!(played.healed.is_some_and(|it| played.began <= it), "a probe follows its fault");
+        assert!(
+            turn.record.played.last().is_none_or(|it| it.ended <= played.began),
+            "one round at a time"
+        );
+        let has_met = played.has_met(round, turn.jobs(), &turn.plan.workload);
+        debug!(
+            at = %turn.now,
+            entry = current.entry,
+            has_met,
+            unserved = ?probe.pending,
+            "the round is over"
+        );
+        if has_met || turn.plan.is_control || self.due[&current.entry] >= MOST_TRIES {
+            self.due.remove(&current.entry);
+        }
+        let still_hangs =
+            round.row == NO_ANSWER && played.job.is_some_and(|it| !turn.jobs().all[it].is_over);
+        let has_waited_in_vain = !probe.pending.is_empty() && turn.now >= self.since + LEAST_STUCK;
+        // Copies that have only run out of work leave their data in order.
+        turn.record.is_broken_off = has_waited_in_vain
+            && !played.may_lack_work(turn.jobs(), turn.kind(round), turn.fleet(round));
+        turn.record.played.push(played);
+        match has_waited_in_vain {
+            true => Stage::Close,
+            false if still_hangs => Stage::Finish,
+            false => Stage::LineUp,
+        }
+    }
+
+    /// Whether no job has done its work for this time and a few rests.
+    fn is_quiet(&self, time: Duration, turn: &mut Turn<'_>) -> bool {
+        let workload = &turn.plan.workload;
+        let of_workers = workload.kinds.iter().filter(|it| !workload.fleets[it.fleet].is_service);
+        let rests = of_workers.map(|it| workload.fleets[it.fleet].period + it.length);
+        let rest = rests.max().unwrap_or_default();
+        let last_work = turn.jobs().worked.last().and_then(|it| turn.jobs().all[*it].work);
+        let quiet_since = last_work.map(|it| it.at).unwrap_or_default().max(self.since);
+        turn.is_past(quiet_since + time + 2 * rest)
+    }
+}
