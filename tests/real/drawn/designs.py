@@ -106,7 +106,10 @@ FLAWS = {
     "autocommit": Flaw("lock-outside-transaction", "the lock, the read and the write into one transaction", lambda it: it.locks("row")),
     "look-then-take": Flaw("two-step-lock", "one conditional", lambda it: it.locks("lease", "lease-row")),
     "ignored-refusal": Flaw("failed-acquire", "only if acquire", lambda it: it.locks(*NAMED) and it.loser != "waits"),
-    "fail-open": Flaw("failed-acquire", "only if acquire", lambda it: it.lock in ("lease", "watchdog", "lease-row", "advisory", "zookeeper")),
+    # All jobs of one minute take the same two locks, so the other lock still keeps them apart.
+    "fail-open": Flaw(
+        "failed-acquire", "only if acquire", lambda it: it.lock in NAMED and it.lock != "redlock" and (it.form, it.items) != ("cron", "two")
+    ),
     "loser-releases": Flaw(
         "foreign-release",
         "release only",
@@ -114,6 +117,8 @@ FLAWS = {
     ),
     "blind-retry": Flaw("repeated-write", "not send a write again", lambda it: it.lock in LEASES),
     "ignored-conflict": Flaw("unchecked-write", "roll back", lambda it: it.lock == "version" and it.store != "redis"),
+    # The stock of the minute's item is the record that its work is done.
+    "no-record": Flaw("repeated-job", "skip a period", lambda it: it.locks(*NAMED) and not it.returns() and it.loser == "refused"),
     "short-lease": Flaw("lock-lost", "longer", lambda it: it.locks("lease", "redlock") and it.loser == "waits"),
     "no-expiry": Flaw("no-expiry", "give the lock an expiry", lambda it: it.locks("lease", "lease-row", "redlock") and it.returns(), STUCK),
     "late-expiry": Flaw("two-step-lock", "in the command that takes", lambda it: it.locks("lease") and it.returns(), STUCK),
@@ -125,6 +130,7 @@ FLAWS = {
     "release-at-sigterm": Flaw("release-before-commit", "let the job finish", lambda it: it.form != "cron" or it.loser == "waits", gate="deploy"),
     "exit-at-sigterm": Flaw("skipped-release", "before the exit", lambda it: it.form != "cron", STUCK, "deploy"),
     "no-timeout": Flaw("no-timeout", "a time-out", Design.returns, STUCK, "hang"),
+    "first-answer-wins": Flaw("failed-acquire", "only if a majority", lambda it: it.store != "redis", gate="outage"),
     "error-ends-vote": Flaw("needs-all-servers", "one missing vote", Design.returns, STUCK, "outage"),
     "vote-without-timeout": Flaw("needs-all-servers", "a short time-out", Design.returns, STUCK, "outage"),
 }

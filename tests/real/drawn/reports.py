@@ -12,8 +12,8 @@ FILE = Path(__file__).with_name("reports.txt")
 
 
 def simplest(name):
-    """Returns the first service in which a flaw does harm. Those on Redis come first, since they start fastest."""
-    flaw, keys = FLAWS[name], ["store", "lock", "items", "loser", "stock"]
+    """Returns the first design in which a flaw does harm. Services on Redis come first, since they start fastest."""
+    flaw, keys = FLAWS[name], ["form", "store", "lock", "items", "loser", "stock"]
     choices = CHOICES | {"loser": ["refused", "waits"], "stock": [1000, 15]}
     designs = (Design(**dict(zip(keys, it)), gate=flaw.gate) for it in itertools.product(*map(choices.get, keys)))
     return replace(next(it for it in designs if it.is_possible() and flaw.fits(it)), flaw=name)

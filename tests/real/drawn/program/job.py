@@ -60,7 +60,7 @@ def under_locks(items):
         return 429
     tokens = HAS_TOKEN and {it: store.new_token(it) for it in items}
     rows = rows or read(items)
-    if any(pieces < 1 for pieces, _ in rows.values()):
+    if FLAW != "no-record" and any(pieces < 1 for pieces, _ in rows.values()):
         return 410
     time.sleep(WORK)
     if FLAW == "token-looked-up" and any(store.read(it)[1] != tokens[it] for it in items):

@@ -74,6 +74,8 @@ class RedLock(Lock):
         for redis in servers:
             try:
                 count += bool(redis(*command))
+                if FLAW == "first-answer-wins":
+                    return count * len(servers)
             except OSError:
                 if FLAW == "error-ends-vote":
                     raise

@@ -43,7 +43,7 @@ pub struct Fleet {
     pub is_service: bool,
     /// The shape of the request with which each turn of a worker begins.
     pub opening: Option<u64>,
-    /// The longest time between two jobs of a copy.
+    /// The time between two jobs of a copy: the longest one of a worker, the median of a service.
     pub period: Duration,
     /// Whether one copy does all the work, and the others stand by.
     pub has_leader: bool,
@@ -182,11 +182,11 @@ impl Roles {
 }
 
 impl Workload {
-    /// Returns the server that stays down for the first or a later place in the clients' list.
+    /// Returns the server that stays down: the first one that the jobs use, or a later one.
     /// It has only locks, since no program can work without its data.
     pub fn server_to_stop<'s>(&self, target: Target, servers: &'s [String]) -> Option<&'s String> {
+        let steps = || self.kinds.iter().flat_map(|it| &it.steps);
         let has_only_locks = |server: &&String| {
-            let steps = || self.kinds.iter().flat_map(|it| &it.steps);
             let is_data =
                 |step: &&JobStep| matches!(step.role, Role::Read | Role::SideWrite | Role::Write);
             let goes_elsewhere_too = |own: &JobStep| {
@@ -194,9 +194,10 @@ impl Workload {
             };
             steps().filter(|it| it.server == **server).filter(is_data).all(goes_elsewhere_too)
         };
+        let mut used = servers.iter().filter(|server| steps().any(|it| it.server == **server));
         match target {
-            Target::Master => servers.first().filter(has_only_locks),
-            _ => servers.iter().skip(1).find(has_only_locks),
+            Target::Master => used.next().filter(has_only_locks),
+            _ => used.skip(1).find(has_only_locks),
         }
     }
 

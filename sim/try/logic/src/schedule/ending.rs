@@ -309,8 +309,10 @@ impl Schedule<'_> {
         let idle = self.idle.length(view.now);
         let is_stuck = view.now > last_served + enough.max(ROLE) + enough;
         let is_role = grants == 1 && orders >= ORDERS_OF_LEADER && idle > ROLE;
-        let has_rested =
-            || !self.plan.reading.infers_jobs || idle > RESTS * longest_rest(view.steps);
+        // The wait for the first tick of a schedule is a rest too.
+        let first_rest = view.steps.first().map(|it| it.at.saturating_since(self.began));
+        let rest = || longest_rest(view.steps).max(first_rest.unwrap_or_default());
+        let has_rested = || !self.plan.reading.infers_jobs || idle > RESTS * rest();
         let has_shown_work = idle > enough && (grants >= FEWEST_GRANTS || is_role) && has_rested();
         let are_grants_too_rare = idle > LONGEST_LEASE * grants.max(1);
         has_shown_work || is_stuck || view.is_half_full() || are_grants_too_rare

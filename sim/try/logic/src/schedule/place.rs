@@ -44,7 +44,10 @@ impl Place<'_> {
         facts.shard.sort_by_key(|it| attempt.spares_own_server && Some(it) == step.server.as_ref());
         let rivals = &copies.iter().filter(|it| *it != client).cloned().collect();
         let home = if attempt.keeps_server_down() {
-            facts.servers.first()
+            // The death of a server that no copy uses would show nothing.
+            let is_used =
+                |server: &&String| view.steps.iter().any(|it| it.server.as_ref() == Some(*server));
+            facts.servers.iter().find(is_used).or(facts.servers.first())
         } else if attempt.is_named() {
             // A named fault has chosen its server already.
             None

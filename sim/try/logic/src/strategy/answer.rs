@@ -60,7 +60,7 @@ fn cause(Judged { log, findings }: &Judged, settings: &Settings) -> Option<Strin
         let result = result(&Vec::from_iter(failures.map(|it| it.kind)));
         let others = Some(log.rounds.played.len())
             .filter(|it| *it > 1)
-            .map(|it| format!(", in a run with {it} faults"));
+            .map(|it| format!(", in a run with {it} rounds"));
         return Some(format!(
             "{} That {result}{}.",
             log.sentence_of_round(played)?,

@@ -162,7 +162,7 @@ fn conclude(
 /// Returns a doubt if a case has no result, although nothing has hindered the search.
 fn impossible_case(search: &Search<'_>, name: &str) -> Option<Doubt> {
     let is_untried = search.within().all(|it| it.attempt.row.name != name);
-    (search.obstacle.is_none() && is_untried).then(|| {
+    (search.obstacle.is_none() && is_untried && !search.runner.is_stopped()).then(|| {
         doubt(
             format!("`{name}` cannot happen to this program on these servers."),
             "Leave it out of `--faults`, or choose other servers with `--on`.",

@@ -8,7 +8,7 @@ use std::ptr;
 use std::time::Duration;
 
 use fencepost_faults::FaultKind;
-use fencepost_search::table::{EVERYDAY, SIGTERM};
+use fencepost_search::table::{EVERYDAY, SERVER_DOWN, SIGTERM};
 
 use super::locks::{Held, asked, lock_of, may_have_unseen_lock, second_hold};
 use super::mistake::{self, Cause};
@@ -85,6 +85,9 @@ pub fn blame<'l>(pair: Pair<'l>, all: &[Held], log: &'l Log) -> Option<Blame<'l>
             if is_at_exit { mistake::RELEASE_AT_SIGTERM } else { mistake::EARLY_RELEASE },
             holder,
         );
+    }
+    if let Some(found) = [next, holder].into_iter().find_map(|it| case.without_majority(it)) {
+        return Some(found);
     }
     let of_rival =
         case.looks_first(holder, next, held).or_else(|| case.foreign_release(next, held, taken));
@@ -178,6 +181,16 @@ impl<'l> Case<'l> {
         let has_waited = done(ask) + SOON < update.read.sent;
         let may_have_lock = only_looks && has_waited && self.log.observations.lines.has_any;
         (!may_have_lock).then(|| Blame { cause: mistake::FAILED_ACQUIRE, update, shown: vec![ask] })
+    }
+
+    /// Finds a job that has worked with too few votes while one of RedLock's servers was down.
+    fn without_majority(&self, update: Update<'l>) -> Option<Blame<'l>> {
+        last_fault(self.log).filter(|it| it.row.name == SERVER_DOWN.name)?;
+        let mut grants = self.job(update);
+        grants.retain(|it| self.roles.of(&it.request) == Role::Take && it.is_granted());
+        let votes = BTreeSet::from_iter(grants.iter().map(|it| &it.server)).len();
+        let is_minority = votes > 0 && 2 * votes <= self.log.lock.facts.servers.len();
+        is_minority.then_some(Blame { cause: mistake::NO_MAJORITY, update, shown: Vec::new() })
     }
 
     fn changes_several_rows(&self, update: Update<'l>) -> bool {

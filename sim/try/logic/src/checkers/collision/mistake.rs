@@ -24,6 +24,7 @@ pub enum Mistake {
     EndlessRenewal,
     NoTimeout,
     NeedsAllServers,
+    RepeatedJob,
 }
 
 /// A mistake, and the fix that fits the program.
@@ -126,5 +127,12 @@ pub const OPEN_TRANSACTION: Cause =
     cause(Mistake::SkippedRelease, "commit or roll back on every path, as in `finally`");
 pub const NEEDS_ALL_SERVERS: Cause = cause(
     Mistake::NeedsAllServers,
-    "give each server a short time-out, and count an error or a time-out as one missing vote",
+    "ask all servers with a short time-out, count an error as one missing vote, \
+     and work with a majority",
+);
+pub const NO_MAJORITY: Cause =
+    cause(Mistake::FailedAcquire, "work only if a majority of the servers has granted the lock");
+pub const REPEATED_JOB: Cause = cause(
+    Mistake::RepeatedJob,
+    "record each period together with its work, and skip a period that is recorded",
 );

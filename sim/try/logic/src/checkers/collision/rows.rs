@@ -9,7 +9,7 @@ use fencepost_world::SimTime;
 use serde::Serialize;
 
 use super::mistake::{Cause, Mistake};
-use super::updates::done;
+use super::updates::{done, value};
 use crate::bounds::GRACE;
 use crate::log::{Exchange, Job, Log};
 use crate::settings::Settings;
@@ -117,9 +117,16 @@ pub fn event(exchange: &Exchange) -> (SimTime, String) {
 /// Returns the first request of a job, and its last steps with the faults that have hit it.
 pub fn of_job<'l>(job: &Job, settings: &Settings, log: &'l Log) -> Option<(&'l Exchange, Events)> {
     let steps = Vec::from_iter(job.steps.iter().map(|it| &log.traffic.exchanges[it.exchange]));
-    let mut all = Vec::from_iter(
-        steps[steps.len().saturating_sub(MOST_REQUESTS)..].iter().map(|it| event(it)),
-    );
+    // A server runs the requests of one instant in the order in which they were sent.
+    let in_order = |place: usize| {
+        let exchanges = &log.traffic.exchanges;
+        let (at, text) = event(&exchanges[place]);
+        let earlier =
+            exchanges[..place].iter().rev().take_while(|it| it.sent == exchanges[place].sent);
+        (at + Duration::from_nanos(earlier.count() as u64), text)
+    };
+    let shown = &job.steps[steps.len().saturating_sub(MOST_REQUESTS)..];
+    let mut all = Vec::from_iter(shown.iter().map(|it| in_order(it.exchange)));
     let until = last_fault(log)
         .filter(|it| it.copy == job.copy)
         .map_or(job.last, |it| it.began.max(job.last));
@@ -140,12 +147,6 @@ pub fn side(exchange: &Exchange, log: &Log) -> String {
         Some(name) => format!("copy {}: {name}", exchange.copy + 1),
         None => format!("copy {}", exchange.copy + 1),
     }
-}
-
-/// Returns the value of a column in the first row that a read has got.
-pub fn value<'e>(read: &'e Exchange, column: &str) -> Option<&'e String> {
-    let reply = read.reply.as_ref()?;
-    reply.rows.first()?.get(reply.columns.iter().position(|it| it.eq_ignore_ascii_case(column))?)
 }
 
 pub fn result(read: &Exchange, column: Option<&str>) -> String {

@@ -8,9 +8,9 @@ use super::locks::{Held, lock_of, locks, second_hold};
 use super::lost::blame;
 use super::mistake::{self, Cause, Mistake};
 use super::rows::{
-    Collision, Events, event, faults, ran_at, result, rows, short_read, short_write, side, value,
+    Collision, Events, event, faults, ran_at, result, rows, short_read, short_write, side,
 };
-use super::updates::{Pair, Update, commits, done};
+use super::updates::{Pair, Update, commits, done, value};
 use crate::log::{Exchange, Log};
 use crate::settings::Settings;
 
@@ -128,6 +128,9 @@ fn summary(cause: Option<Cause>, blamed: Update<'_>, other: usize) -> String {
             "The lease of copy {copy} ended before its {commit}, \
              so copy {other} got the lock and read an old value."
         ),
+        _ if cause == Some(mistake::NO_MAJORITY) => {
+            format!("Copy {copy} worked without a majority of the servers, beside copy {other}.")
+        }
         Some(Mistake::LockOutsideTransaction) => format!(
             "The lock of copy {copy} ended with its own statement, \
              since no transaction was open. So copy {other} read the same value."
@@ -192,7 +195,11 @@ fn events(update: Update<'_>, lock: Option<&Held>, is_stale: bool, log: &Log) ->
     all.push((ran_at(update.read), format!("{read} → {}{mark}", result(update.read, column))));
     all.push((ran_at(update.write), short_write(update.write, update.access, column)));
     if !std::ptr::eq(update.commit, update.write) {
-        all.push((update.committed(), update.commit.request.text.clone()));
+        // A late write and its commit can arrive together.
+        all.push((
+            update.committed().max(ran_at(update.write)),
+            update.commit.request.text.clone(),
+        ));
     }
     let release = lock.filter(|it| it.is_released && !it.is_of_rows);
     all.extend(release.map(|it| (it.until, format!("releases {}", lock_name(it)))));

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use fencepost_faults::Action;
 use fencepost_product::{Act, Target};
 use fencepost_protocols::Ttl;
 use fencepost_search::table::{NO_ANSWER, SERVER_DOWN, SIGTERM};
@@ -76,9 +77,12 @@ impl Collision {
 /// Returns the first requests of two copies after the death of a server, each with its server.
 fn of_dead_server(until: SimTime, settings: &Settings, log: &Log) -> Option<Collision> {
     let played = log.rounds.played.last()?;
-    let target = last_fault(log)?.row.target;
+
     let servers = &settings.servers.facts.servers;
-    let dead = log.plan.rounds()?.workload.server_to_stop(target, servers)?;
+    let dead = log.run.faults.iter().rev().find_map(|it| match &it.fault.action {
+        Action::Crash { node } | Action::PowerLoss { node } => Some(node),
+        _ => None,
+    })?;
     let side = |copy: &usize| {
         let later =
             log.traffic.exchanges.iter().filter(|it| it.copy == *copy && it.sent >= played.began);

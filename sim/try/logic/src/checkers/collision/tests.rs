@@ -161,3 +161,20 @@ fn without_a_pair_a_story_has_the_writes_of_each_copy_that_was_at_work() {
         [(0, claim), (1, &format!("{claim} → no row")), (1, &found.write)]
     );
 }
+
+#[test]
+fn an_early_look_at_the_item_does_not_hide_an_unchecked_token() {
+    let claim = |copy, token| {
+        format!(
+            "{copy} LOCK 7 / {copy} UPDATE item SET token = token + 1 WHERE id = 1 / {copy} SELECT stock FROM item WHERE id = 1 AND token >= {token} -> 9"
+        )
+    };
+    let write = "UPDATE item SET stock = 8, sold = sold + 1 WHERE id = 1";
+    let (first, second) = (claim(1, 1), claim(2, 2));
+    let log =
+        shop(&format!("1 READ 9 / 2 READ 9 / {first} / wait / {second} / 2 {write} / 1 {write}"));
+    let likeliest = pairs(&log).into_iter().min_by_key(|it| it.rank()).unwrap();
+    for update in [likeliest.first, likeliest.second] {
+        assert!(update.read.request.text.contains("token"), "the read under the lock is stale too");
+    }
+}

@@ -78,6 +78,18 @@ fn repeated(copy: usize, fault: SimTime, log: &Log) -> Option<[&Exchange; 4]> {
     (is_same_job && is_retry).then_some([first, commit, again, next])
 }
 
+/// Whether two jobs of one tick of a schedule have worked one after the other, each with a lock.
+fn has_repeated_tick(one: &Job, other: &Job, log: &Log) -> bool {
+    let Some(workload) = log.plan.rounds().map(|it| &it.workload) else { return false };
+    let fleet = &workload.fleets[workload.fleet_of(one.copy)];
+    let is_before = |first: &Job, next: &Job| {
+        let is_same_tick = next.began < first.began + fleet.period / 2;
+        is_same_tick && first.work.zip(next.first_take).is_some_and(|(work, take)| work.at <= take)
+    };
+    let have_worked = [one, other].iter().all(|it| it.work.is_some() && it.first_take.is_some());
+    fleet.is_scheduled && have_worked && (is_before(one, other) || is_before(other, one))
+}
+
 impl Collision {
     pub fn of_repeated_write(settings: &Settings, log: &Log) -> Option<Self> {
         let hit = last_fault(log).filter(|it| {
@@ -174,17 +186,22 @@ impl Collision {
         ))
     }
 
-    /// Returns the two jobs of a round that fits no mistake.
+    /// Returns the two jobs of a round in which no write was lost, repeated or left out.
     pub fn of_round(played: &Played, settings: &Settings, log: &Log) -> Option<Self> {
         let jobs = &log.rounds.jobs;
         let rival =
             [false, true].into_iter().find_map(|it| played.rivals(jobs, it, played.ended).next());
-        let own = of_job(&jobs.all[played.job?], settings, log)?;
+        let job = &jobs.all[played.job?];
+        let own = of_job(job, settings, log)?;
         let sides =
             Vec::from_iter([own].into_iter().chain(rival.and_then(|it| of_job(it, settings, log))));
         let copies =
             Vec::from_iter(sides.iter().map(|(first, _)| format!("copy {}", first.copy + 1)))
                 .join(" and ");
+        if rival.is_some_and(|it| has_repeated_tick(job, it, log)) {
+            let summary = format!("The job of one tick ran twice: {copies} had its lock in turn.");
+            return Some(Self::of_sides(summary, Some(mistake::REPEATED_JOB), sides, log));
+        }
         Some(Self::of_sides(
             format!("The data was wrong after this work of {copies}."),
             None,

@@ -8,7 +8,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use fencepost_protocols::Access;
 use fencepost_world::SimTime;
 
-use super::rows::value;
 use crate::log::{Exchange, Log};
 use crate::plan::Role;
 
@@ -70,6 +69,12 @@ impl Update<'_> {
         let has_all_values = columns.iter().all(|(_, value)| value.is_some());
         !self.access.is_insert && (has_all_values || columns.iter().any(is_number_from_read))
     }
+}
+
+/// Returns the value of a column in the first row that a read has got.
+pub fn value<'e>(read: &'e Exchange, column: &str) -> Option<&'e String> {
+    let reply = read.reply.as_ref()?;
+    reply.rows.first()?.get(reply.columns.iter().position(|it| it.eq_ignore_ascii_case(column))?)
 }
 
 pub fn done(exchange: &Exchange) -> SimTime {

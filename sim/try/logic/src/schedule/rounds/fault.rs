@@ -88,7 +88,7 @@ impl Faults {
             _ if round.order == Order::Abreast => (Effect::Abreast, 2 * rest),
             _ if round.row == SIGTERM => (Effect::Sigterm, GRACE),
             _ if round.row == NO_ANSWER => (Effect::NoAnswer, zero),
-            _ if round.keeps_server_down() => (Effect::ServerDown, zero),
+            _ if round.keeps_server_down() => (Effect::ServerDown, turn.plan.longest_stop),
             Act::Pause => (Effect::Pause, round.size),
             Act::LateWrite if round.ends_copy() => (Effect::LateAndCrash, round.size),
             Act::LateWrite => (Effect::Late, round.size),
@@ -206,8 +206,17 @@ impl Faults {
         // The job may then write without its lock.
         let others = Vec::from_iter(servers.iter().filter(|it| *it != server).cloned());
         let is_before = round.phase == Phase::BeforeSending;
-        let dead =
-            turn.plan.workload.server_to_stop(round.row.target, &settings.servers.facts.servers);
+        let lock_servers = &settings.servers.facts.servers;
+        let workload = &turn.plan.workload;
+        // A program may choose the server of a lock by its item.
+        let is_known =
+            workload.kinds.iter().flat_map(|it| &it.steps).any(|it| it.server == *server);
+        let own = Some(server).filter(|it| {
+            !is_known
+                && round.step != workload.kinds[round.kind].middle().id
+                && lock_servers.contains(it)
+        });
+        let dead = own.or_else(|| workload.server_to_stop(round.row.target, lock_servers));
         match effect {
             Effect::Pause => self.current = Some(begin(Some(OPEN), Action::Pause { node })),
             Effect::Late => self.current = Some(begin(Some(OPEN), late(Some(ORDER.to_owned())))),
@@ -291,9 +300,11 @@ impl Faults {
         let is_at_work =
             runs && played.job.is_none_or(|it| !turn.jobs().all[it].is_over && !begins_next);
         match effect {
-            Effect::Pause | Effect::Late => {
+            // A rival needs time to get around the dead server while the job has its lock.
+            Effect::ServerDown if round.step != kind.middle().id => false,
+            Effect::Pause | Effect::Late | Effect::ServerDown => {
                 turn.waits.requests.extend(self.hit.unsent);
-                turn.waits.copies.extend((effect == Effect::Pause).then_some(copy));
+                turn.waits.copies.extend((effect != Effect::Late).then_some(copy));
                 awaits_rival
             }
             Effect::Cut => awaits_rival || round.size <= EVERYDAY,
@@ -316,8 +327,7 @@ impl Faults {
             | Effect::Crash
             | Effect::HostLost
             | Effect::Clock(..)
-            | Effect::NoAnswer
-            | Effect::ServerDown => false,
+            | Effect::NoAnswer => false,
         }
     }
 

@@ -101,7 +101,10 @@ impl Reruns<'_> {
         }
         let whole =
             if is_exact { Some(self.failed.clone()) } else { self.failing(self.rounds.clone())? };
-        let Some(whole) = whole else { return Ok(None) };
+        // The user has stopped the search before it could rule out the repeated requests.
+        // A suspect in the log then has to do.
+        let is_unconfirmed = self.runner.is_stopped() && !suspects.is_empty();
+        let Some(whole) = whole else { return Ok(is_unconfirmed.then(|| self.failed.clone())) };
         let run = self.bisect(whole)?;
         // An earlier round can leave the harm that the last one shows.
         let played = &run.log.rounds.played;

@@ -5,8 +5,8 @@
 //!
 //! These tests see one run. They miss work that the program does only after a fault.
 
-use super::kinds::undisturbed;
-use super::measure::{FEWEST_JOBS, LONG_WAIT, read_jobs, workload};
+use super::kinds::{LONG_WAIT, undisturbed};
+use super::measure::{FEWEST_JOBS, read_jobs, workload};
 use crate::log::{AT_ONCE, End, Exchange, Job, Log};
 use crate::plan::{JobKind, JobStep, Role, Workload};
 use crate::settings::Settings;

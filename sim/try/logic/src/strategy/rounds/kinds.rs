@@ -11,9 +11,11 @@ use std::time::Duration;
 
 use fencepost_world::SimTime;
 
-use super::measure::LONG_WAIT;
 use crate::log::{End, Exchange, Job, Jobs, Log};
 use crate::plan::{Fleet, Idle, Item, JobKind, JobStep, Role, StepId, Workload};
+
+/// A copy that has waited for this long at the end of a run may wait for ever.
+pub const LONG_WAIT: Duration = Duration::from_secs(5);
 
 /// Returns the kinds of the jobs that have written data, the most frequent first.
 pub fn kinds(jobs: &Jobs, workload: &Workload) -> Vec<JobKind> {

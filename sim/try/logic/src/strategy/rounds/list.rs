@@ -126,8 +126,41 @@ impl Wanted {
                 own
             });
         }
-        all.sort_by_key(|it| (it.is_last_piece, it.ends_copy(), !it.is_delay(), it.is_sum()));
+        all.sort_by_key(|it| (Priority::of(it, workload), it.is_sum()));
         all
+    }
+}
+
+/// The order of the rounds. A job of a large application has many reads and cache writes, and
+/// the faults at these find the least.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Priority {
+    /// A delay before a lock, a write or a commit shows most races.
+    Race,
+    /// A reset at a request for a lock or at its release leaves that lock behind.
+    LockLeft,
+    OtherDelay,
+    OtherFault,
+    /// It costs the start of a copy.
+    Crash,
+    /// It needs the rest of the stock.
+    LastPiece,
+}
+
+impl Priority {
+    fn of(round: &Round, workload: &Workload) -> Self {
+        let kind = &workload.kinds[round.kind];
+        let role = kind.place_of(&round.step).map(|it| kind.steps[it].role).unwrap_or_default();
+        let is_minor = matches!(role, Role::Read | Role::SideWrite | Role::Release);
+        let is_at_lock = role == Role::Take || role == Role::Release || round.hits_waiter.is_some();
+        match round {
+            _ if round.is_last_piece => Self::LastPiece,
+            _ if round.ends_copy() => Self::Crash,
+            _ if round.is_delay() && is_minor && round.order != Order::Abreast => Self::OtherDelay,
+            _ if round.is_delay() => Self::Race,
+            _ if round.row.act == Act::Reset && is_at_lock => Self::LockLeft,
+            _ => Self::OtherFault,
+        }
     }
 }
 

@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use fencepost_protocols::Ttl;
 
-use super::kinds::{kinds, steps, undisturbed, with_work};
+use super::kinds::{LONG_WAIT, kinds, steps, undisturbed, with_work};
 use super::turns;
 use crate::log::{Exchange, Job, Jobs, Log};
 use crate::plan::{Expected, Fleet, RivalKind, Role, Workload};
@@ -23,8 +23,6 @@ pub const FEWEST_JOBS: usize = 3;
 /// A job meets so many kinds of rivals. It looks for them among so many jobs around it.
 const MOST_RIVALS: usize = 4;
 const NEAR: usize = 32;
-/// A copy that has waited for this long at the end of a run may wait for ever.
-pub const LONG_WAIT: Duration = Duration::from_secs(5);
 
 /// Returns the commands with their copies. A run that only serves the load needs no more than that.
 pub fn fleets(settings: &Settings) -> Workload {

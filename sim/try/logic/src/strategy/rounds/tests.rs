@@ -1,5 +1,6 @@
 use std::sync::Arc;
 
+use fencepost_product::Target;
 use fencepost_search::Phase;
 use fencepost_search::table::{EVERYDAY, HOLDER_KILLED, PAUSE};
 
@@ -7,7 +8,7 @@ use super::{Wanted, measure};
 use crate::checkers::{Probed, probed};
 use crate::log::{Log, Played};
 use crate::plan::{Role, Round, Rounds, Workload};
-use crate::testing::{at, settings, shop, with};
+use crate::testing::{at, names, redis, settings, shop, with};
 
 const TAKE: &str = "UPDATE lease SET owner = 'me' WHERE item = # AND owner = ''";
 const WORK: &str =
@@ -122,4 +123,27 @@ fn a_round_counts_only_if_another_copy_has_come_for_its_item() {
         ["2 misses 7", "2 sells 8", "1 sells 7"].map(|it| after_crash(it, 9).1),
         [true, false, false]
     );
+}
+
+#[test]
+fn a_key_that_is_loaded_after_a_miss_is_a_cache_and_no_lock() {
+    for (between, is_lock) in [("", true), ("GET price -> :7 / ", false)] {
+        let job = format!(
+            "GET key -> $-1 / {between}SETEX key 9 x -> +OK / DECR stock -> :5 / DEL key -> :1"
+        );
+        let mut log = with(shop(""), |it| it.traffic = redis(&[&job[..]; 2].join(" / ")));
+        log.traffic.exchanges.iter_mut().zip(0..).for_each(|(it, ms)| it.sent = at(ms));
+        log.host.verify_keys = ["stock".to_owned()].into();
+        assert_eq!(log.roles().by_shape.values().any(|it| *it == Role::Take), is_lock, "{job}");
+    }
+}
+
+#[test]
+fn only_a_server_with_locks_and_without_data_stays_down() {
+    let mut workload = workload();
+    workload.kinds[0].steps[0].server = "locks".to_owned();
+    let stopped = |target, servers| workload.server_to_stop(target, &names(servers)).cloned();
+    assert_eq!(stopped(Target::Master, "db locks"), None);
+    assert_eq!(stopped(Target::Follower, "db unused locks").unwrap(), "locks");
+    assert_eq!(stopped(Target::Master, "unused locks").unwrap(), "locks");
 }
