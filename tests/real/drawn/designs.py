@@ -130,7 +130,8 @@ FLAWS = {
     "release-at-sigterm": Flaw("release-before-commit", "let the job finish", lambda it: it.form != "cron" or it.loser == "waits", gate="deploy"),
     "exit-at-sigterm": Flaw("skipped-release", "before the exit", lambda it: it.form != "cron", STUCK, "deploy"),
     "no-timeout": Flaw("no-timeout", "a time-out", Design.returns, STUCK, "hang"),
-    "first-answer-wins": Flaw("failed-acquire", "only if a majority", lambda it: it.store != "redis", gate="outage"),
+    # It uses only the first server, which is spared if it has the stock or the queue.
+    "first-answer-wins": Flaw("failed-acquire", "only if a majority", lambda it: it.store != "redis" and it.form != "consumer", gate="outage"),
     "error-ends-vote": Flaw("needs-all-servers", "one missing vote", Design.returns, STUCK, "outage"),
     "vote-without-timeout": Flaw("needs-all-servers", "a short time-out", Design.returns, STUCK, "outage"),
 }

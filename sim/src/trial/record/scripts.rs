@@ -1,11 +1,13 @@
 //! Finds the Lua scripts that have changed nothing. The reply of a script does not show that, but Redis reports each
 //! change of a key.
 
+use fencepost_models::machine::ConnectionId;
 use fencepost_models::note::{Name, Note};
 use fencepost_protocols::Request;
 use fencepost_try_logic::log::Exchange;
 
 use crate::world::SimTime;
+use crate::world::history::{Event, History, Record};
 
 /// Returns the key that the simulated Redis has changed, if a note says so.
 pub fn changed_key(note: &Note) -> Option<Name> {
@@ -14,6 +16,14 @@ pub fn changed_key(note: &Note) -> Option<Name> {
         | Note::KeyDeleted { key }
         | Note::MemberSet { key, .. }
         | Note::MemberRemoved { key, .. } => Some(key.clone()),
+        _ => None,
+    }
+}
+
+/// Returns the connection of the request that has caused a note of the simulated Redis.
+pub fn changer(note: &Record, history: &History) -> Option<ConnectionId> {
+    match history.records()[note.cause?.0 as usize].event {
+        Event::Delivered(id) => Some(history.message(id).connection),
         _ => None,
     }
 }

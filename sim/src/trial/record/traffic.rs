@@ -39,6 +39,9 @@ pub struct Reader {
     /// The changes of keys in the simulated Redis. A program can turn the events of a real one off.
     changes: Changes,
     lacks_events: bool,
+    /// The connections whose requests have made these changes, by their instant. `None` stands for
+    /// any other cause.
+    changers: BTreeMap<SimTime, Vec<Option<ConnectionId>>>,
     queues_of_zookeeper: zookeeper::Queues,
     /// The number of records that it has read.
     seen: usize,
@@ -90,9 +93,15 @@ impl Reader {
                     }
                 }
                 Event::Delivered(id) => self.deliver(id, history, copies, record.at),
-                Event::Noted(note) => self
-                    .changes
-                    .extend(scripts::changed_key(history.note(note)).map(|it| (record.at, it))),
+                Event::Noted(note) => {
+                    if let Some(key) = scripts::changed_key(history.note(note)) {
+                        self.changes.push((record.at, key));
+                        self.changers
+                            .entry(record.at)
+                            .or_default()
+                            .push(scripts::changer(record, history));
+                    }
+                }
                 _ => {}
             }
         }
@@ -105,8 +114,14 @@ impl Reader {
                 exchanges[*it].is_answered && exchanges[*it].done < Some(now)
             }));
         for place in ended {
-            exchanges[place].is_idle_script =
-                changes.is_some_and(|it| scripts::is_idle(exchanges, place, it));
+            // Of two scripts for one key in the same instant, only one may have changed it.
+            let Exchange { connection, done, .. } = exchanges[place];
+            let changers = done.and_then(|it| self.changers.get(&it)).filter(|_| of_real.is_none());
+            let were_others = changers
+                .is_some_and(|all| all.iter().all(|it| it.is_some_and(|it| it != connection)));
+            let is_queued = exchanges[place].reply.as_ref().is_none_or(|it| it.is_in_transaction);
+            exchanges[place].is_idle_script = were_others && !is_queued
+                || changes.is_some_and(|it| scripts::is_idle(exchanges, place, it));
         }
     }
 

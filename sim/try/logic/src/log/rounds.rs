@@ -156,7 +156,9 @@ impl Played {
     }
 
     fn has_rival_come(&self, round: &Round, jobs: &Jobs, kind: &JobKind, fleet: &Fleet) -> bool {
-        let has_other_item = kind.rivals.get(round.rival).is_some_and(|it| it.has_other_item);
+        // The fault of a waiter has the item of its rival, the holder.
+        let has_other_item = round.hits_waiter.is_none()
+            && kind.rivals.get(round.rival).is_some_and(|it| it.has_other_item);
         let until = self.healed.filter(|_| round.is_delay()).unwrap_or(self.ended);
         // Before a worker has its item, it shares only the place from which it gets one.
         let before_item =

@@ -146,8 +146,11 @@ pub fn warnings(search: &Search<'_>) -> Vec<String> {
     if search.first.findings.misuses.is_empty() && !search.is_whole {
         all.extend(search.parts.iter().flat_map(|it| &it.misuses).next().cloned());
     }
-    let is_power_loss =
-        |it: &FaultResult| it.attempt.hits_servers() && it.attempt.row.act == Act::PowerLoss;
+    let is_power_loss = |it: &FaultResult| {
+        it.attempt.hits_servers()
+            && it.attempt.row.act == Act::PowerLoss
+            && !it.attempt.keeps_server_down()
+    };
     if !search.baseline.real_servers.is_empty() && search.within().any(is_power_loss) {
         all.push("A real server keeps all that it wrote, also after a power loss. `fencepost check` has the loss of its last writes.".to_owned());
     }

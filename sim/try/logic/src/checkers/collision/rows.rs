@@ -120,9 +120,13 @@ pub fn of_job<'l>(job: &Job, settings: &Settings, log: &'l Log) -> Option<(&'l E
     // A server runs the requests of one instant in the order in which they were sent.
     let in_order = |place: usize| {
         let exchanges = &log.traffic.exchanges;
-        let (at, text) = event(&exchanges[place]);
-        let earlier =
-            exchanges[..place].iter().rev().take_while(|it| it.sent == exchanges[place].sent);
+        let first = &exchanges[place];
+        // The first write of a pipeline says more than its `MULTI`.
+        let mut batch = exchanges[place..]
+            .iter()
+            .take_while(|it| (it.connection, it.sent) == (first.connection, first.sent));
+        let (at, text) = event(batch.find(|it| it.request.may_write()).unwrap_or(first));
+        let earlier = exchanges[..place].iter().rev().take_while(|it| it.sent == first.sent);
         (at + Duration::from_nanos(earlier.count() as u64), text)
     };
     let shown = &job.steps[steps.len().saturating_sub(MOST_REQUESTS)..];
@@ -130,7 +134,9 @@ pub fn of_job<'l>(job: &Job, settings: &Settings, log: &'l Log) -> Option<(&'l E
     let until = last_fault(log)
         .filter(|it| it.copy == job.copy)
         .map_or(job.last, |it| it.began.max(job.last));
-    all.extend(faults(job.copy, [job.began, until], settings, log));
+    // A pause before its first request ends just before the job begins.
+    let from = SimTime::after(job.began.elapsed().saturating_sub(2 * TICK));
+    all.extend(faults(job.copy, [from, until], settings, log));
     Some((*steps.first()?, all))
 }
 

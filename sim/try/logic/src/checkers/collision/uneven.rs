@@ -189,8 +189,11 @@ impl Collision {
     /// Returns the two jobs of a round in which no write was lost, repeated or left out.
     pub fn of_round(played: &Played, settings: &Settings, log: &Log) -> Option<Self> {
         let jobs = &log.rounds.jobs;
-        let rival =
-            [false, true].into_iter().find_map(|it| played.rivals(jobs, it, played.ended).next());
+        let rival = [false, true].into_iter().find_map(|it| {
+            let has_worked_meanwhile =
+                |it: &Job| it.work.is_some() && Some(it.began) <= played.healed;
+            played.rivals(jobs, it, played.ended).min_by_key(|rival| !has_worked_meanwhile(rival))
+        });
         let job = &jobs.all[played.job?];
         let own = of_job(job, settings, log)?;
         let sides =

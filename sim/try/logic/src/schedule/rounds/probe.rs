@@ -27,6 +27,14 @@ const LONGEST_REST: Duration = Duration::from_secs(3);
 /// A job that has just ended is among so many of its copy.
 const RECENT_JOBS: usize = 2;
 
+/// With a server down, one worker asks this much earlier than the others. Votes of the same instant
+/// can end in a tie, and a job that gives up then is not stuck.
+const HEAD_START: Duration = Duration::from_millis(20);
+
+/// After so many turns, the workers that have not passed go one at a time. Virtual time has no
+/// jitter, so two of them could refuse each other for ever.
+const FREE_TURNS: u32 = 3;
+
 pub struct Probe {
     /// The copies that have not worked yet.
     pub pending: Vec<usize>,
@@ -106,6 +114,15 @@ impl Probe {
                 .count();
             self.has_begun = ready == self.pending.len()
                 || turn.hold_workers(round, &self.pending, Duration::MAX) < ready;
+        }
+        if round.keeps_server_down() && self.pending.len() > 1 {
+            turn.hold_workers(round, &self.pending[1..], HEAD_START);
+        }
+        let is_late = turn.now > healed + FREE_TURNS * (fleet.period + kind.length);
+        // Two jobs that wait for the lease of a crashed copy stay abreast until it has ended.
+        let awaits_lease = self.is_abreast && self.pending.len() == played.probed.len();
+        if is_late && !fleet.is_scheduled && !awaits_lease {
+            turn.one_at_a_time(round, &self.pending);
         }
         // A lock need not be fair, so a worker that has had its turn waits a little for the others.
         let served =

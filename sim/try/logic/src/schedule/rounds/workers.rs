@@ -9,6 +9,7 @@
 use std::time::Duration;
 
 use super::turn::{Next, Pair, Turn};
+use crate::log::AT_ONCE;
 use crate::plan::{Item, Role, Round};
 use crate::schedule::view::Unsent;
 
@@ -72,6 +73,19 @@ impl<'t> Turn<'t> {
             count += usize::from(self.hold_back(worker.unsent, longest));
         }
         count
+    }
+
+    /// Holds these workers back while another one of them is at work, or has waited for longer.
+    pub fn one_at_a_time(&mut self, round: &Round, copies: &[usize]) {
+        let length = self.kind(round).length + AT_ONCE;
+        let mut waiting = Vec::from_iter(self.at_start(round).iter().map(|it| it.unsent.copy));
+        waiting.retain(|it| copies.contains(it));
+        let is_at_work = |copy: &usize| {
+            let job = self.jobs().open_job(*copy).filter(|_| !waiting.contains(copy));
+            job.is_some_and(|it| self.now <= it.last + if it.locks > 0 { length } else { AT_ONCE })
+        };
+        let free = usize::from(!copies.iter().any(is_at_work)).min(waiting.len());
+        self.hold_workers(round, &waiting[free..], length.min(self.plan.longest_stop));
     }
 
     /// Lets one worker after the other take the last few pieces, so that exactly one is left at

@@ -352,6 +352,7 @@ impl<'l> List<'l> {
             self.has_other_server().then(|| Round { then, ..self.in_middle(row, Duration::ZERO) });
         [
             self.at_waiter(row, Duration::ZERO, &[Phase::Sent, Phase::Coming]),
+            self.at_waiters_for_other_items(row),
             requests,
             answers,
             Vec::from_iter(of_lock),
@@ -363,6 +364,18 @@ impl<'l> List<'l> {
     fn has_other_server(&self) -> bool {
         self.workload.fleets[self.kind.fleet].has_leader
             || self.kind.steps.iter().any(|it| it.server != self.kind.middle().server)
+    }
+
+    /// Such a job may share only one lock with the holder. If it gets past that one, no other stops it.
+    fn at_waiters_for_other_items(&self, row: Row) -> Vec<Round> {
+        let rivals = (1..self.kind.rivals.len()).filter(|it| self.kind.rivals[*it].has_other_item);
+        let round = |rival, phase| Round {
+            rival,
+            hits_waiter: Some(0),
+            phase,
+            ..self.in_middle(row, Duration::ZERO)
+        };
+        rivals.flat_map(|it| [round(it, Phase::Sent), round(it, Phase::Coming)]).collect()
     }
 
     fn at_waiter(&self, row: Row, size: Duration, phases: &[Phase]) -> Vec<Round> {

@@ -12,10 +12,10 @@ use tracing::debug;
 
 use super::{MOST_TRIES, QUIET, Stage, State};
 use crate::log::{Job, Missed, Played};
-use crate::plan::{Item, Round, StepId};
+use crate::plan::{Item, Role, Round, StepId};
 use crate::schedule::rounds::current::{Current, Holder, find_hit};
 use crate::schedule::rounds::fault::{Faults, Hit};
-use crate::schedule::rounds::turn::Turn;
+use crate::schedule::rounds::turn::{Pair, Turn};
 
 impl State {
     pub(super) fn approach(&mut self, mut current: Current, turn: &mut Turn<'_>) -> Stage {
@@ -40,7 +40,11 @@ impl State {
                 current.let_rival_begin(turn);
                 let is_stopped = current.stop_holder(turn)
                     || fleet.has_leader && !turn.is_past(since + QUIET + 2 * fleet.period);
-                match find_waiter(round, &current.pair.rivals, &item, earlier, turn) {
+                let waiter = match round.rival {
+                    0 => find_waiter(round, &current.pair.rivals, &item, earlier, turn),
+                    _ => find_shared_lock(round, &current.pair, turn),
+                };
+                match waiter {
                     Some(hit) => hit,
                     None if is_stopped => return Stage::Approach(current),
                     None => return self.miss_later_steps_of_rival(round, turn),
@@ -91,6 +95,7 @@ impl State {
         let is_later = |entry: &usize| {
             let other = &turn.plan.list[*entry];
             other.kind == round.kind
+                && other.rival == round.rival
                 && other.hits_waiter >= round.hits_waiter
                 && (other.phase == round.phase || round.phase == Phase::Sent)
         };
@@ -132,4 +137,21 @@ fn find_waiter(
         matters(step) && BTreeSet::from_iter(shapes).len() == earlier + 1
     };
     find_hit(rivals, round.phase, &is_wanted, turn)
+}
+
+/// Returns the request with which a job on another item asks for one of the holder's locks.
+fn find_shared_lock(round: &Round, pair: &Pair, turn: &Turn<'_>) -> Option<Hit> {
+    let is_wanted = |copy: usize, step: &StepId| {
+        let Some(job) = turn.jobs().open_job(copy) else { return false };
+        let sent = job.steps.iter().rfind(|it| it.id == *step);
+        let request = sent.map(|it| &turn.view.traffic.exchanges[it.exchange].request);
+        let holder = pair.victim.and_then(|it| turn.jobs().open_job(it));
+        request.zip(holder).is_some_and(|(request, holder)| {
+            let is_shared = request.data().iter().any(|it| holder.names.contains_key(&it.name));
+            is_shared
+                && job.item != holder.item
+                && turn.plan.workload.roles.of(request) == Role::Take
+        })
+    };
+    find_hit(&pair.rivals, round.phase, &is_wanted, turn)
 }
