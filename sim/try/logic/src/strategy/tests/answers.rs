@@ -236,8 +236,8 @@ fn seeds_come_in_order_and_the_first_failure_is_shrunk() {
 fn the_everyday_part_of_a_sum_is_tried_only_if_the_whole_sum_does_harm() {
     for (late, is_tried, level) in [(100, false, Holds), (1_000, true, LosesData)] {
         let runner = UNFENCED.runner();
-        let mut limits = Limits::default();
-        limits.never = ROWS.iter().map(|it| it.name).collect();
+        let never = ROWS.iter().map(|it| it.name).collect();
+        let mut limits = Limits { never, ..Limits::default() };
         (limits.sizes.pause, limits.sizes.late_write) = (Some(ms(1_200)), Some(ms(late)));
         let answer =
             verdict(&runner, &first(&runner), (&Scope::All, limits), &Plan::default()).unwrap();
