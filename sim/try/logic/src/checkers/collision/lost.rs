@@ -40,6 +40,11 @@ pub fn blame<'l>(pair: Pair<'l>, all: &[Held], log: &'l Log) -> Option<Blame<'l>
     {
         return Some(found);
     }
+    for (update, rival) in [(first, second), (second, first)] {
+        if case.has_released_at_sigterm(update, rival, all) {
+            return plain(mistake::RELEASE_AT_SIGTERM, update);
+        }
+    }
     let mut sides = match (lock_of(&first, &second, all), lock_of(&second, &first, all)) {
         (None, None)
             if may_have_unseen_lock(&[case.job(first), case.job(second)].concat(), log) =>
@@ -78,13 +83,7 @@ pub fn blame<'l>(pair: Pair<'l>, all: &[Held], log: &'l Log) -> Option<Blame<'l>
             .filter(|_| next.snapshot.is_some_and(|it| it.sent < taken.from));
     }
     if held.is_released && held.until <= holder.commit.sent && held.until <= taken.from {
-        let is_at_exit = last_fault(log).is_some_and(|it| {
-            it.row == SIGTERM && it.copy == holder.copy() && it.began <= held.until
-        });
-        return plain(
-            if is_at_exit { mistake::RELEASE_AT_SIGTERM } else { mistake::EARLY_RELEASE },
-            holder,
-        );
+        return plain(mistake::EARLY_RELEASE, holder);
     }
     if let Some(found) = [next, holder].into_iter().find_map(|it| case.without_majority(it)) {
         return Some(found);
@@ -191,6 +190,25 @@ impl<'l> Case<'l> {
         let votes = BTreeSet::from_iter(grants.iter().map(|it| &it.server)).len();
         let is_minority = votes > 0 && 2 * votes <= self.log.lock.facts.servers.len();
         is_minority.then_some(Blame { cause: mistake::NO_MAJORITY, update, shown: Vec::new() })
+    }
+
+    /// Whether a job has released a lock between SIGTERM and its commit, and its rival has got it.
+    /// That may be even before its read.
+    fn has_released_at_sigterm(&self, update: Update<'l>, rival: Update<'l>, all: &[Held]) -> bool {
+        let signal =
+            last_fault(self.log).filter(|it| it.row == SIGTERM && it.copy == update.copy());
+        let Some(signal) = signal else { return false };
+        let began = self.job(update).first().map_or(update.read.sent, |it| it.sent);
+        let is_early = |own: &&Held| {
+            let is_of_job =
+                own.copy == update.copy() && (began <= own.from || update.read.sent <= own.until);
+            is_of_job && own.is_released && (signal.began..=update.commit.sent).contains(&own.until)
+        };
+        let is_taken_by_rival = |own: &Held| {
+            let mut same = all.iter().filter(|it| it.copy == rival.copy() && it.name == own.name);
+            same.any(|it| (own.until..=rival.commit.sent).contains(&it.from))
+        };
+        all.iter().filter(is_early).any(is_taken_by_rival)
     }
 
     fn changes_several_rows(&self, update: Update<'l>) -> bool {

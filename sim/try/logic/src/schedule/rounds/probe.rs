@@ -65,6 +65,10 @@ impl Probe {
         let is_one_enough = fleet.has_leader || fleet.is_scheduled;
         played.needs_each =
             fleet.is_service || !is_one_enough && played.probed.iter().all(has_worked_on_item);
+        if round.row == NO_ANSWER && !played.needs_each && !played.probed.contains(&played.copy) {
+            // After its time-out, the victim may stay the leader or win each race.
+            played.probed.push(played.copy);
+        }
         Self {
             pending: played.unserved(turn.jobs(), kind),
             due: BTreeMap::new(),
@@ -125,8 +129,14 @@ impl Probe {
             turn.one_at_a_time(round, &self.pending);
         }
         // A lock need not be fair, so a worker that has had its turn waits a little for the others.
-        let served =
-            Vec::from_iter(played.probed.iter().copied().filter(|it| !self.pending.contains(it)));
+        let served = Vec::from_iter(
+            played
+                .probed
+                .iter()
+                .copied()
+                .chain([played.copy])
+                .filter(|it| !self.pending.contains(it)),
+        );
         turn.hold_workers(round, &served, turn.plan.longest_stop);
         false
     }

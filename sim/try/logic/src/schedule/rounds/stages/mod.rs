@@ -333,6 +333,8 @@ impl State {
         match has_waited_in_vain {
             true => Stage::Close,
             false if still_hangs => Stage::Finish,
+            // A server that comes back can leave a lock behind, which would keep the next rival out.
+            false if has_met && round.keeps_server_down() => Stage::Finish,
             false => Stage::LineUp,
         }
     }
