@@ -54,6 +54,12 @@ fn scenarios_with_the_keys_for_real_libraries_run_as_they_did() {
     check_runs_of("62e1a38", 9);
 }
 
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn scenarios_with_the_stores_token_run_as_they_did() {
+    check_runs_of("f941427", 4);
+}
+
 #[track_caller]
 fn check_runs_of(release: &str, count: usize) {
     let digests = text(&format!("digests-{release}.txt"));
@@ -118,6 +124,7 @@ fn a_half_done_hunt_is_shown_as_far_as_it_goes() {
         ("half-done-9226c9a", "14 of 120"),
         ("half-done-001b6bb", "26 of 120"),
         ("half-done-62e1a38", "22 of 120"),
+        ("half-done-f941427", "48 of 120"),
     ] {
         let merged = fencepost(&["merge", path(&released(name))]);
         assert_eq!(merged.status.code(), Some(130), "{}", stderr(&merged));
@@ -132,9 +139,12 @@ fn a_half_done_hunt_with_the_same_runs_is_resumed_and_ends_like_an_undivided_one
     let whole = folder("released/whole");
     resume(&whole, "0..120");
     let report = |folder: &Path| fs::read_to_string(folder.join("report.json")).expect("a report");
-    for (name, done) in
-        [("half-done-9226c9a", 14), ("half-done-001b6bb", 26), ("half-done-62e1a38", 22)]
-    {
+    for (name, done) in [
+        ("half-done-9226c9a", 14),
+        ("half-done-001b6bb", 26),
+        ("half-done-62e1a38", 22),
+        ("half-done-f941427", 48),
+    ] {
         let half_done = copy_of(name, "same");
         let resumed = resume(&half_done, "0..120");
         let said = stderr(&resumed);
@@ -221,6 +231,7 @@ fn the_answer_of_check_keeps_its_keys_and_their_types() {
     let now = json(&line("check redis-py --set timeout=10 --set work=2s --seeds 2 --format json"));
     check_keys("check-001b6bb.json", &now);
     check_keys("check-62e1a38.json", &now);
+    check_keys("check-f941427.json", &now);
 }
 
 /// Runs `try` with two copies, in a folder that is relative to this crate.
@@ -248,10 +259,12 @@ fn the_answers_of_try_keep_their_keys_and_their_types() {
             now["warnings"] = idle["warnings"].clone();
         }
         check_keys(&format!("try-62e1a38/{name}.json"), &now);
+        check_keys(&format!("try-f941427/{name}.json"), &now);
     }
     let program = "env MINIMAL_REDIS=1 python3 -SB mistakes.py release-before-commit";
     let now = tried("../tests/real/gate", &format!("--repeat 1 --assume everyday -- {program}"));
     check_keys("try-62e1a38/assume.json", &now);
+    check_keys("try-f941427/assume.json", &now);
 }
 
 #[test]
@@ -274,8 +287,8 @@ fn every_command_still_has_its_flags() {
         let run = fencepost(&[command, flag, "--help"]);
         run.status.success() || stderr(&run).contains(&format!("for '{flag} <"))
     };
-    let commands = text("flags-62e1a38.txt");
-    assert_eq!(commands.lines().count(), 18);
+    let commands = text("flags-62e1a38.txt") + &text("flags-f941427.txt");
+    assert_eq!(commands.lines().count(), 2 * 18);
     for line in commands.lines() {
         let mut words = line.split(' ');
         let command = words.next().expect("a command");
