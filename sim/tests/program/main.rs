@@ -17,6 +17,7 @@ mod new;
 mod released;
 mod settings;
 mod shrink;
+mod stored;
 mod try_application;
 mod try_plans;
 mod try_program;

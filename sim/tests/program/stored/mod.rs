@@ -1,0 +1,46 @@
+//! The stored requests of real libraries go through the recorder and the checkers of `try`.
+//!
+//! `requests.py` has stored them from the programs in `examples/try`, with the options below.
+//! The tests need none of the libraries. Store a program again if its fault has to move.
+
+use super::stdout;
+use super::try_program::python_command;
+
+const LOST: &str = "violated: two-holders, oversell, stale-write\n";
+
+#[track_caller]
+fn check(name: &str, servers: &str, expected: &[&str]) {
+    let options = format!("try --on {servers} --copies 2 --stock 3 --faults pause --repeat 1");
+    let line = format!("{options} -- python3 -S requests.py send {name}");
+    let mut command = python_command(&Vec::from_iter(line.split(' ')));
+    command.current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/program/stored"));
+    let run = command.output().expect("starts");
+    let report = stdout(&run);
+    for text in expected {
+        assert!(report.contains(text), "no `{text}` in:\n{report}");
+    }
+}
+
+#[test]
+fn redis_py_loses_its_lease_of_two_seconds() {
+    check(
+        "redis-py",
+        "redis",
+        &["takes lock:stock", "(paused for 2 s)", "had lost its lock", LOST],
+    );
+}
+
+#[test]
+fn a_token_saves_the_data_of_redis_py() {
+    check("redis-py-token", "redis", &["violated: two-holders\n", "lock:stock, token 2"]);
+}
+
+#[test]
+fn redlock_loses_its_lease_on_all_servers() {
+    check("redlock", "independent", &["takes lock:stock", "had lost its lock", LOST]);
+}
+
+#[test]
+fn curator_loses_its_session() {
+    check("curator", "zookeeper", &["takes /lock/stock", "had lost its lock", LOST]);
+}
