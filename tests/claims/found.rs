@@ -190,6 +190,7 @@ fn how_soon_random_faults_find_each_failure_of_the_corpus() {
         let late = times.iter().filter(|time| **time > Duration::from_secs(1)).count();
         let (middle, high, most) = (at(50), at(95), at(100));
         println!("{name}: median {middle}, 95 % within {high}, longest {most}, {late} over 1000");
+        assert!(!times.contains(&Duration::MAX), "with {name}, most ranges miss some failure");
     }
 }
 

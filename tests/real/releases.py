@@ -197,10 +197,10 @@ def main() -> int:
     results = [future.result() for future in futures]
     missing = [package for package, server in installed.items() if not server]
     for package in missing:
-        print(f"{package} is skipped, since it does not install: see the logs in {folder}")
+        print(f"{package} fails, since it does not install: see the logs in {folder}")
     text = tables(results, missing)
     arguments.page.write_text(f"{page.partition(BEGIN)[0]}{BEGIN}\n\n{text}\n\n{END}{page.partition(END)[2]}")
-    return 0 if all(result.passes for result in results) else 1
+    return 0 if all(result.passes for result in results) and not missing else 1
 
 
 if __name__ == "__main__":

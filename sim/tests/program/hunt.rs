@@ -3,7 +3,6 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
-use std::time::Duration;
 
 use super::{command, fencepost, folder, json, path, seed, stderr, stdout};
 
@@ -196,10 +195,11 @@ fn stories_are_told_when_they_are_asked_for() {
 fn an_interrupted_hunt_prints_what_there_is() {
     let race = seed("race.toml");
     let endless = ["hunt", path(&race), "--seeds", "0..1000000000", "--format", "json"];
+    let out = folder("hunt/interrupted");
+    let endless = [&endless[..], &["--out", path(&out)]].concat();
     let child =
         command(&endless).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("starts");
-    #[expect(clippy::disallowed_methods, reason = "the other process runs in real time")]
-    std::thread::sleep(Duration::from_secs(2));
+    super::merge::wait_for_a_chunk(&out);
     let killed = Command::new("kill").args(["-INT", &child.id().to_string()]).status();
     assert!(killed.expect("kill runs").success());
     let output = child.wait_with_output().expect("ends");

@@ -145,7 +145,7 @@ fn a_folder_that_cannot_be_one_is_refused() {
 
 /// Waits until the other process has written down that it has run some seeds.
 #[cfg(unix)]
-fn wait_for_a_chunk(folder: &Path) -> u64 {
+pub fn wait_for_a_chunk(folder: &Path) -> u64 {
     for _ in 0..600 {
         #[expect(clippy::disallowed_methods, reason = "the other process runs in real time")]
         std::thread::sleep(Duration::from_millis(50));

@@ -1,7 +1,6 @@
 //! Real servers, and connections to them.
 
 use std::path::Path;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -28,14 +27,18 @@ pub fn on_the_path() -> Release {
 pub struct Real {
     servers: Vec<Redis>,
     connections: Vec<Connection>,
-    /// The ports are fixed, so tests take turns. The servers end before this field does.
-    _ports: MutexGuard<'static, ()>,
+    /// The recorded answers name the ports, so all tests on a machine take turns at them.
+    /// The servers end before this lock does.
+    _ports: std::fs::File,
 }
 
 impl Real {
     pub fn start(transcript: &Transcript) -> Self {
-        static PORTS: Mutex<()> = Mutex::new(());
-        let ports = PORTS.lock().unwrap_or_else(PoisonError::into_inner);
+        let lock = std::env::temp_dir().join(format!("fencepost-ports-{}", Servers::port(0)));
+        // Another user may have made the file.
+        let ports = std::fs::File::open(&lock).or_else(|_| std::fs::File::create(&lock));
+        let ports = ports.expect("the temporary folder is writable");
+        ports.lock().expect("a file can be locked");
         let Transcript { servers, persistence, .. } = *transcript;
         let servers =
             (0..servers.names().len()).map(|at| start(servers, persistence, at)).collect();
