@@ -1,4 +1,4 @@
-# Runs the lints and the README's tests for each change.
+# Runs the lints, the madsim tests and the README's commands for each change.
 name: change
 
 on:
@@ -17,4 +17,7 @@ jobs:
   check:
     uses: ./.github/workflows/parts.yml
     with:
-      parts: '["lints", "scripts", "test"]'
+      parts: '["lints", "scripts", "own-code", "oldest-rust"]'
+
+  readme:
+    uses: ./.github/workflows/readme.yml

@@ -1,9 +1,10 @@
-# Runs every part of `.ci/run --all` once a week, in parallel jobs.
+# Runs every part of `.ci/run --all` once a week and for a release, in parallel jobs.
 name: everything
 
 on:
   schedule:
     - cron: "17 2 * * 0"
+  workflow_call:
   workflow_dispatch:
     inputs:
       sample:

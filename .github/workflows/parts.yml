@@ -13,7 +13,7 @@ on:
         type: boolean
         default: false
       sample:
-        description: The text that chooses the samples. The default is the commit.
+        description: The text that chooses the samples. The default is the hash of the files.
         type: string
         default: ""
 

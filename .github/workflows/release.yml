@@ -1,4 +1,4 @@
-# Builds the files of a release for a tag, and keeps them with the run. It publishes nothing.
+# Tests a tag, builds the files of its release, and keeps them with the run. It publishes nothing.
 name: release
 
 on:
@@ -9,7 +9,14 @@ permissions:
   contents: read
 
 jobs:
+  everything:
+    uses: ./.github/workflows/everything.yml
+
+  readme:
+    uses: ./.github/workflows/readme.yml
+
   build:
+    needs: [everything, readme]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
@@ -17,6 +24,8 @@ jobs:
         with:
           persist-credentials: false
       - uses: mamba-org/setup-micromamba@v3
+      # A warning ends the packing, so it takes the Rust of the tests.
+      - run: rustup default 1.95
       - name: Compare the tag with the version
         run: |
           version=$(cargo metadata --no-deps --format-version 1 | jq -r '.packages[] | select(.name == "fencepost") | .version')
