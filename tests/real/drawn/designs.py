@@ -137,8 +137,24 @@ FLAWS = {
 }
 
 
+# The seed `hard` has these programs. Each needs a rule that few others need.
+HARD = [
+    Design("cron", "one", "lease", "gives-up", "mariadb", 200, 1000, 3, "everyday", "no-lock"),
+    Design("cron", "once", "version", "waits", "redis", 60, 1000, 2, "everyday"),
+    Design("cron", "few", "redlock", "refused", "mariadb", 0, 15, 2, "outage"),
+    Design("cron", "two", "watchdog", "refused", "mariadb", 200, 1000, 2, "hang"),
+    Design("worker", "two", "lease", "gives-up", "redis", 200, 1000, 3, "everyday", "fail-open"),
+    Design("worker", "one", "redlock", "refused", "postgres", 200, 15, 2, "outage", "first-answer-wins"),
+    Design("worker", "two", "watchdog", "refused", "postgres", 200, 1000, 2, "deploy", "release-at-sigterm"),
+    Design("consumer", "once", "lease", "waits", "redis", 0, 15, 2, "deploy", "exit-at-sigterm"),
+    Design("worker", "two", "advisory", "refused", "postgres", 200, 15, 3, "everyday"),
+]
+
+
 def draw(seed, number):
     """Each third program is correct."""
+    if seed == "hard":
+        return HARD[number]
     chance = random.Random(f"{seed} {number}")
     name, flaw = chance.choice(list(FLAWS.items()))
     is_correct = number % 3 == 0

@@ -18,7 +18,7 @@ use super::findings::CheckerResult;
 use crate::bounds::LEAST_STUCK;
 use crate::lease::LONGEST_LEASE;
 use crate::log::{Exchange, Job, Log, Played};
-use crate::plan::{Role, Round, Rounds, Workload};
+use crate::plan::{JobKind, Role, Round, Rounds, Workload};
 use crate::settings::Settings;
 use crate::time::size_in_words;
 
@@ -74,7 +74,10 @@ pub fn probed(settings: &Settings, log: &Log, rounds: &Rounds, played: &Played) 
             .map(|(_, job)| job.work.map_or(job.last, |it| it.at))
             .min();
         let due = deadline(settings, round, &rounds.workload, healed);
+        // A worker may pass with another item, while its rival still waits for this one.
+        let refusal = last_refusal(played, kind, log, rounds).filter(|_| round.row == SIGTERM);
         return first
+            .max(refusal)
             .filter(|it| due.is_some_and(|due| *it > due))
             .map_or(Probed::Recovered, |it| stuck("no job did", it));
     }
@@ -97,6 +100,21 @@ pub fn probed(settings: &Settings, log: &Log, rounds: &Rounds, played: &Played) 
         }
         _ => stuck("no job did", played.ended),
     }
+}
+
+/// Returns the last request for the item's lock before the first grant after the fault.
+/// `None` if a refusal can mean that the work is done.
+fn last_refusal(played: &Played, kind: &JobKind, log: &Log, rounds: &Rounds) -> Option<SimTime> {
+    let is_released = kind.steps.iter().any(|it| it.role == Role::Release);
+    let is_lock = is_released && kind.idle.iter().all(|it| !it.is_refused);
+    let item = played.item.as_ref().filter(|_| is_lock)?;
+    let is_for_item = |ask: &&Exchange| {
+        rounds.workload.roles.of(&ask.request) == Role::Take
+            && ask.request.data().iter().any(|it| it.name == *item)
+    };
+    let later = log.traffic.exchanges.iter().filter(|it| Some(it.sent) > played.healed);
+    let refused = later.filter(is_for_item).take_while(|it| !it.is_granted());
+    refused.filter(|it| it.is_answered).last().map(|it| it.sent)
 }
 
 /// Returns the time by which the work has to go on, if the fault has a limit of its own.
