@@ -207,6 +207,8 @@ impl Attempt<'_> {
             return self.with_rival_after_outage(placed, back);
         }
 
+        // The runs below need a fault that uses up much of the lease.
+        // An eighth is a cautious bound.
         let is_long = placed.over - placed.begins > facts.usual_lease() / 8;
         if !is_long {
             return Some(());
@@ -222,6 +224,7 @@ impl Attempt<'_> {
     /// Returns the time that a rival needs to take a free lock and read the stock, with some room.
     fn rival_lead(&self) -> Duration {
         let lead = self.spot.base.lead;
+        // The eighth is a safety margin.
         lead + lead / 8 + JUST_BEFORE
     }
 
@@ -229,6 +232,7 @@ impl Attempt<'_> {
     /// and a rival just after.
     fn around_late_release(&mut self, placed: &Placed, straggler: Straggler) -> Option<()> {
         let Straggler { released, arrived } = straggler;
+        // The client needs one lead to hold the lock again. The other two are a safety margin.
         if let Some(idle) = arrived.checked_sub(released + 3 * self.rival_lead()) {
             let mut again = arriving(placed, arrived + JUST_BEFORE);
             again.experiment.workload.idle = Some((idle, idle));
@@ -242,6 +246,7 @@ impl Attempt<'_> {
     fn with_last_rival(&mut self, placed: &Placed, mut at: Duration) -> Option<()> {
         for _ in 0..AIMS {
             match self.run(&arriving(placed, at))?.rival_is_early_by {
+                // Only a narrow miss is corrected. Two leads are a rough bound for that.
                 Some(early) if early < 2 * self.rival_lead() => at += early,
                 _ => break,
             }
@@ -253,6 +258,8 @@ impl Attempt<'_> {
     /// that the first client has come back to.
     fn with_rival_after_outage(&mut self, placed: &Placed, back: Duration) -> Option<()> {
         let Spot { facts, base, moment, number } = self.spot;
+        // The rival comes in the first half of the time that is left.
+        // Four spots in a row share one arrival, so that it meets each of the four `idles`.
         let after = part(placed.over.saturating_sub(back) / 2, number / 4);
         let mut later = arriving(placed, back + JUST_BEFORE + after);
         // The spots take these times in turns. The last one needs a failover.
@@ -282,6 +289,7 @@ impl Attempt<'_> {
         let is_cut =
             placed.experiment.faults.iter().any(|it| matches!(it.action, Action::Partition(_)));
         if is_cut && moment.kind.state == State::Waiting && !facts.has_sessions {
+            // TCP can delay the grant for as long again as the cut has lasted.
             let away = 2 * placed.over - placed.begins + base.workload().work;
             if let Some(write) = self.run(&arriving(placed, away))?.write {
                 self.run(&arriving(placed, write.arrived.saturating_sub(self.rival_lead())))?;
@@ -428,6 +436,7 @@ impl Attempt<'_> {
         let freed =
             facts.lease.unwrap_or_default().min(facts.longest_wait.max(facts.longest_busy_fault()));
         let usual = freed + facts.round + GRANTED_WITHIN;
+        // A job asks only at its next tick. The second tick is a safety margin.
         2 * facts.every + if self.seeks_stuck() { usual.max(facts.stuck_after) } else { usual }
     }
 
@@ -444,6 +453,7 @@ impl Attempt<'_> {
         // A rival that came late and got the lock at once says nothing about the time before.
         let comes = placed.experiment.workload.rivals_come;
         let has_waited = |at: Duration| {
+            // A free lock takes one lead. The other lead and the 1 s are a safety margin.
             comes <= placed.begins + INSTANT || at > comes + 2 * base.lead + Duration::from_secs(1)
         };
         let mut shown = Shown {

@@ -138,6 +138,7 @@ impl Base {
         let is_renewal = |it: &&Moment| {
             it.kind.phase == Phase::BeforeSending && !it.kind.is_of_store && it.is_timed
         };
+        // Half a lead is a rough bound for the time in which the grant is on its way.
         let first_hold = all.iter().filter(|it| own_grant.is_some_and(|at| it.at + lead / 2 > at));
         let first_hold =
             first_hold.take_while(|it| it.kind.state != State::Releasing).cloned().collect();
@@ -178,6 +179,8 @@ impl Base {
             |it: &&Moment| it.kind.state == State::Holding && it.at > grant + JUST_BEFORE;
         let mut all = self.timed.iter().filter(is_renewal);
         let first = all.next()?;
+        // At a steady period, the second renewal comes twice as long after the grant as the first.
+        // The factor 3 adds a safety margin to that.
         all.next().filter(|it| it.at - grant > 3 * (first.at - grant)).or(Some(first))
     }
 
@@ -188,6 +191,7 @@ impl Base {
         let between =
             self.timed.iter().skip(1).take(self.timed.len().saturating_sub(2).min(MORE_MOMENTS));
         let on_way = |renewal: &Moment| Moment {
+            // The renewal's moment is one instant before the sending. This is one instant after it.
             at: renewal.at + 2 * INSTANT,
             kind: Kind { phase: Phase::Sent, ..renewal.kind.clone() },
             ..renewal.clone()
@@ -219,6 +223,7 @@ impl Base {
         let all = std::mem::take(&mut self.moments);
         if !self.is_alone() {
             self.moments =
+                // They lie at about a quarter, a half and three quarters of the list.
                 all.iter().skip(all.len() / 4).step_by(all.len() / 4 + 1).cloned().collect();
             return;
         }

@@ -125,6 +125,7 @@ impl Conditions<'_> {
         let facts = self.subject.facts();
         let renewed_lease = facts.lease.filter(|_| facts.has(Need::Renewal)).unwrap_or_default();
         // Only a hold that outlasts its lease depends on the renewals.
+        // The extra quarter is a safety margin.
         let beyond_lease = renewed_lease * 5 / 4;
         let longest = self.work.min(LONGEST_BUSY_WORK.max(beyond_lease).max(facts.every));
         // A job can run twice at one tick because its work is short, so a job keeps its work.
@@ -147,6 +148,8 @@ impl Conditions<'_> {
             return AT_ONCE;
         }
         let usual = if pair.is_multiple_of(2) { work / 4 } else { AT_ONCE_MOST };
+        // The clients rest side by side, and mostly for less than the upper bound.
+        // So that bound covers several orders. Four is a rough number.
         let four_orders = 4 * facts.usual_lease() / ORDERS_PER_LEASE;
         let to_limit_orders = four_orders.saturating_sub(4 * work).min(2 * work + TICKS);
         idle_up_to(usual.max(to_limit_orders))
@@ -154,6 +157,7 @@ impl Conditions<'_> {
 
     /// Returns a base run of a client that is alone, or of either kind of busy clients.
     pub fn in_turn(&self, seed: u64, tally: &mut Tally) -> Option<Base> {
+        // The three kinds take turns: `busy` has one kind for even seeds and one for odd seeds.
         let workload =
             if seed.is_multiple_of(3) { self.alone(seed) } else { self.busy(seed, seed) };
         self.watch(workload, 0, tally)
@@ -164,6 +168,7 @@ impl Conditions<'_> {
     /// of a kind count.
     pub fn drawn(&self, seed: u64, tally: &mut Tally) -> Option<Base> {
         let facts = self.subject.facts();
+        // Pairs 0 and 1 are the two kinds of busy clients with the longest work.
         let busy = self.busy(seed % 2, seed);
         let draw = |number: u64| mixed(seed, MORE_MOMENTS as u64 + number);
         let lease = facts.usual_lease().min(LONGEST_BUSY_WORK);
@@ -263,6 +268,7 @@ impl Conditions<'_> {
         let delay =
             Action::Delay { groups, by: second.unread_until - first.unread_until + INSTANT };
         let mut faults = self.faults.to_vec();
+        // The moment is one instant after the sending. The delay covers an instant on each side.
         faults.push(fault(first.at - 2 * INSTANT, Some(2 * INSTANT), delay));
         let other =
             Conditions { faults: &faults, ..*self }.watch(*base.workload(), base.place, tally)?;
@@ -296,6 +302,7 @@ impl Conditions<'_> {
         // Each run shows by how much its wait has missed. `step` finds the time at which the
         // renewal shall be due.
         let mut aligned = |step: TimeOfStep| {
+            // This is only a first guess, which the loop corrects.
             let mut wait = period.saturating_sub(workload.work.min(period / 2));
             let mut best: Option<(Duration, Base)> = None;
             for _ in 0..ALIGNMENTS {
@@ -313,11 +320,14 @@ impl Conditions<'_> {
                 if best.as_ref().is_none_or(|(least_miss, _)| miss < *least_miss) {
                     best = Some((miss, base));
                 }
+                // A miss well below `JUST_BEFORE` leaves the renewal on the right side of the step.
                 if miss < JUST_BEFORE / 8 {
                     break;
                 }
             }
             let (miss, base) = best?;
+            // A renewal that is far from the step does not race with it.
+            // An eighth is a rough bound.
             (miss < period / 8).then(|| base.around_first_hold())
         };
         let steps: [TimeOfStep; 3] = [just_after_grant, just_after_write, grant_on_its_way];
@@ -376,6 +386,7 @@ impl Conditions<'_> {
             return None;
         }
         // A longer lease comes with longer work.
+        // More than half of the work counts as the whole, which is a rough bound.
         let is_whole =
             old.work * 2 > hint.whole_work && self.work > hint.whole_work && faults.is_empty();
         let work =
@@ -404,6 +415,7 @@ impl Conditions<'_> {
     ) -> Option<Base> {
         let facts = self.subject.facts();
         let may_end = self.times_to_end(&workload, times.end);
+        // The first client finds the lock free. It can show a wait only in its second order.
         let orders = if place == 0 && workload.idle.is_some() { 2 } else { 1 };
 
         let mut clients = None;
@@ -418,10 +430,13 @@ impl Conditions<'_> {
             let own = clients.all().nth(place).or(clients.all().last());
             let has_finished = own.map_or(0, |client| client.finished) >= orders;
             // A client that polls may never find the lock free, and a leader makes no room.
+            // A fair lock would need `orders` for each client. The factor 2 is a safety margin.
             let is_starved = placed > 2 * orders * u32::from(workload.clients);
             let has_leader = facts.is_role && placed > 1;
             let is_done = has_finished || is_starved || has_leader;
             let ends = now >= may_end.end || is_done && now >= may_end.start;
+            // Growing steps keep the looks few.
+            // They make a long run at most 1/64 longer than needed.
             let step = (now.saturating_sub(workload.opens) / 64).max(AT_ONCE_LEAST);
             (!ends).then(|| (now + step).max(workload.opens))
         };
@@ -443,6 +458,7 @@ impl Conditions<'_> {
         let lease_spans_orders = facts.is_role || facts.has_sessions && !is_alone;
         let renews = facts.has(Need::Renewal) && lease_spans_orders;
         let renewals = if renews { facts.usual_lease() } else { Duration::ZERO };
+        // Two periods contain the whole time from one tick of a job to the next, at any phase.
         let ticks = if is_alone { Duration::ZERO } else { 2 * facts.every };
         let earliest = workload.opens.max(not_before) + renewals.min(facts.stuck_after) + ticks;
         let turn = workload.work + workload.longest_idle() + facts.round + facts.every;

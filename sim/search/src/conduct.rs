@@ -173,6 +173,7 @@ impl Spot<'_> {
         let base = self.base;
         let (own, earlier) = holds.split_last()?;
         let reads_within = base.works_from.saturating_sub(*base.grants.first()?);
+        // The work ends one `JUST_BEFORE` early. The second one is a safety margin.
         let work =
             own.until.saturating_since(own.from).checked_sub(reads_within + 2 * JUST_BEFORE)?;
         let saved = placed.experiment.workload.work.checked_sub(work)?;

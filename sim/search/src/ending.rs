@@ -102,6 +102,7 @@ impl<'e> Ending<'e> {
         let is_settled =
             now > self.over && self.delayed.is_empty() && self.is_settled(&clients, now);
         let workload = &self.placed.experiment.workload;
+        // One lead covers the grant and the read. The other is room for the write and the release.
         let turn = workload.work + workload.longest_idle() + 2 * self.base.lead;
         self.stays_blocked =
             !is_settled && now > self.over.max(self.last_step + turn) + self.patience;
@@ -110,6 +111,7 @@ impl<'e> Ending<'e> {
                 Some(Blocked { length: now.saturating_sub(self.free_since), until: now });
         }
         self.clients = Some(clients);
+        // Growing steps keep the looks few. They add at most 1/64 to a long wait for the end.
         let step = (now.saturating_sub(self.over) / 64).max(STEP);
         (!is_settled && !self.stays_blocked).then(|| (now + step).max(self.over))
     }
@@ -118,6 +120,7 @@ impl<'e> Ending<'e> {
     /// no receiver.
     fn delays_until(&self) -> Duration {
         let lasted = self.placed.over.saturating_sub(self.placed.begins);
+        // The 1 s is a safety margin.
         self.over + (lasted + Duration::from_secs(1)).min(MAX_RETRANSMISSION_TIMEOUT)
     }
 

@@ -178,6 +178,7 @@ impl Scene<'_> {
             // The delay applies to what is sent while it lasts.
             Act::SlowMessage => {
                 let groups = apart(nodes.to_vec(), &servers)?;
+                // A moment is one instant before or after the sending. Two on each side cover both.
                 one(at.saturating_sub(2 * INSTANT), Some(4 * INSTANT), Action::Delay { groups, by })
             }
             Act::LateWrite => {
@@ -201,6 +202,7 @@ impl Scene<'_> {
         match then {
             Then::ClientKilled => {
                 let node = self.client.clone();
+                // Two instants lead from the moment before a sending to the moment after it.
                 faults.push(fault(at + 2 * INSTANT, None, Action::Crash { node }));
             }
             Then::LeaderKilled if self.facts.is_role => {
@@ -239,6 +241,8 @@ impl Scene<'_> {
             let action = Action::Failover { node };
             placed.experiment.faults.push(Fault { start, length: None, action });
         }
+        // The tenth is a safety margin for a failover that begins late.
+        // The half leaves the clients time with the new master, as in `table::REPLACED`.
         placed.back = Some(placed.begins + after + after / 10 + ELECTION);
         placed.over = placed.over.max(placed.begins + after + after / 2 + ELECTION);
     }

@@ -157,6 +157,7 @@ pub fn search(
 ) -> Findings {
     let facts = subject.facts();
     let whole = Conditions { subject, work, opens: facts.opens, settings: &[], faults: &[] };
+    // A hold of three leases depends on several renewals in a row. Longer work costs more events.
     let longest = TEN_MINUTES.max(3 * facts.usual_lease());
     let usual = Conditions {
         work: if facts.has(Need::Renewal) { work.min(longest) } else { work },
@@ -290,6 +291,8 @@ impl Search<'_> {
         } else {
             facts.lease.unwrap_or_default()
         };
+        // A fault has to outlast the silence and a job's next tick.
+        // The factor 2 is a safety margin.
         let reach = if silence.is_zero() { silence } else { 2 * (silence + facts.every) };
         TEN_MINUTES.max(reach).max(self.limits.of(name).unwrap_or_default())
     }

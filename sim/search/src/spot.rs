@@ -49,7 +49,9 @@ impl Spot<'_> {
             |name: &String| self.moment.kind.name.contains(name) || self.number.is_multiple_of(3);
         let waits = facts.is_role
             || facts.has_sessions && self.base.timed_request.as_ref().is_some_and(is_watched);
+        // The eighth is a safety margin for a server that ends the session late.
         let session = facts.lease.filter(|_| waits).map(|lease| lease + lease / 8 + facts.round);
+        // Two periods contain the whole time from one tick of a job to the next, at any phase.
         session.unwrap_or_default() + 2 * facts.every
     }
 
@@ -73,6 +75,7 @@ impl Spot<'_> {
             // An answer outlives its server's process. Just before it, the change is in the file
             // and the client never hears of it.
             Act::Kill if self.moment.follows_disk && row.target != Target::Client => {
+                // The moment is one instant after the answer is sent. This is one instant before.
                 self.moment.at - 2 * INSTANT
             }
             // The servers are in trouble already when the client comes.

@@ -179,11 +179,13 @@ impl Facts {
     /// quorum, both then grant locks.
     pub fn failover_race(&self) -> Option<Range<Duration>> {
         let after = self.replaces_after.filter(|_| self.has(Need::Replicas))?;
+        // The race lasts for about a second. The range has a safety margin around it.
         Some(after.saturating_sub(ELECTION / 3)..after + ELECTION / 2)
     }
 
     /// Returns the longest fault for busy clients. Their runs cost too much for longer ones.
     pub(crate) fn longest_busy_fault(&self) -> Duration {
+        // Three leases or two ticks of a job leave a rival time to take the lock during the fault.
         (3 * self.usual_lease()).max(2 * self.every).clamp(2 * USUAL_LEASE, 10 * USUAL_LEASE)
     }
 

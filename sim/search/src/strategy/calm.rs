@@ -94,6 +94,8 @@ fn add_seldom_clients<'s>(
     let least = facts.longest_silence;
     let most = least + 2 * conditions.alone(0).work;
     let ends_idle = facts.has_sessions && !facts.has(Need::Renewal) && !least.is_zero();
+    // A run lasts for two of the longest rests, so that each client comes back.
+    // Twice that length has to fit, since a run goes on until the clients have settled.
     if ends_idle && !facts.is_job() && 4 * most < facts.longest_run {
         worst.sweep(field, &spots, &|attempt| seldom(attempt, (least, most), 2 * most));
     }

@@ -117,6 +117,7 @@ impl Worst {
             for (row, size) in variants(rows) {
                 self.sweep(field, &field.spots(row, &base), &|attempt| {
                     let size = size_at(&attempt.spot, row, size, 1);
+                    // Half of a lease is a rough bound for the shortest outage that ends a session.
                     if size.is_none_or(|size| size >= lease / 2) {
                         attempt_at(attempt, field, row, size, None);
                     }
@@ -194,8 +195,10 @@ impl Worst {
         usual: &Conditions<'_>,
         slow: Option<Sum>,
     ) {
+        // A miss costs most if the case would pass, so it gets five times the usual effort of 3.
         let effort = if self.level() == Level::Holds { 15 } else { 3 };
         let enough = self.tally.events + effort * ENOUGH_EVENTS;
+        // The usual effort ends with `MORE_SEEDS`. More effort needs further seeds.
         for seed in MORE_SEEDS.start..MORE_SEEDS.end * effort / 3 {
             if self.near_misses.is_empty() || self.is_done(field, enough) {
                 return;
@@ -231,6 +234,7 @@ pub fn race_failover(
             Sizes::Between(least, most) => (length(least)..length(most)).contains(&size),
             _ => row.target == Target::Master && is_cut(row.act),
         };
+        // A row stays for three seeds, so that it meets each kind of base run of `in_turn`.
         let row = rows.iter().filter(may_last).cycle().nth(seed as usize / 3);
         let Some(row) = row.filter(|_| !worst.is_done(field, enough)) else { continue };
         let base = usual.in_turn(seed, &mut worst.tally)?;
@@ -262,6 +266,7 @@ pub fn worst(field: &Field<'_>, rows: &[Row], slow: Option<Sum>) -> Worst {
             let is_by_chance = variants.len() == 1 && facts.leader_event.is_some();
             let is_needed = round == 0 || round == 1 && is_by_chance && slow.is_none();
             let is_near = worst.level() == Level::Overlaps && !worst.near_misses.is_empty();
+            // Another pair may turn a near miss into lost data, so such a case gets more events.
             let enough = if is_near { 4 * ENOUGH_EVENTS } else { ENOUGH_EVENTS / 2 };
             if !is_needed && worst.tally.events > enough || worst.has_ended(field) {
                 return worst;

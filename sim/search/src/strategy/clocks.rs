@@ -62,6 +62,7 @@ fn are_noticed(field: &Field<'_>, of_servers: bool, size: Duration, tally: &mut 
             vec![own, base.rivals.clone()]
         };
         // The steps add up, and a clock must not leave its range.
+        // The 8 is a safety margin.
         let step = step.min(i64::MAX / 8 / (base.moments.len() as i64 + 1));
         for (nodes, by_nanos) in groups.iter().flat_map(|nodes| [(nodes, step), (nodes, -step)]) {
             let times = [Duration::ZERO].into_iter().chain(base.moments.iter().map(|it| it.at));
@@ -79,6 +80,7 @@ fn are_noticed(field: &Field<'_>, of_servers: bool, size: Duration, tally: &mut 
     };
     // A run that fails under so many steps has noticed them.
     let mut own = Tally::default();
+    // The first two pairs have the longest work and both kinds of busy clients.
     let noticed =
         field.pairs.iter().take(2).flatten().any(|base| is_noticed(base, &mut own) != Some(false));
     tally.add(&Tally { failure: None, ..own });

@@ -202,6 +202,7 @@ pub fn smallest(
 pub fn ladder(rows: &[Row], most: Duration) -> Vec<Duration> {
     let Some(Sizes::Margin(factor)) = rows.first().map(|row| row.sizes) else { return vec![most] };
     let sizes = std::iter::successors(Some(EVERYDAY), |size| Some(*size * factor));
+    // A size within a quarter of `most` would nearly repeat the runs of `most`.
     sizes.take_while(|size| *size < most - most / 4).chain([most]).collect()
 }
 
@@ -299,6 +300,7 @@ impl<'s> Search<'s> {
                     self.shown(row, &[*spot], size).iter().any(|it| it.goals.contains(&goal))
                 };
                 if from == size || shows(from) {
+                    // The bisection ends well within the tolerance. A fifth is a rough choice.
                     bisect(None, from, |size| tolerance(size) / 5, shows);
                     self.leads.retain(|it| !it.has_shown_goal || it.goal != goal);
                     self.leads.insert(0, lead(goal, true));
@@ -357,6 +359,8 @@ impl<'s> Search<'s> {
 
 /// Returns by how much a margin may be too large.
 pub fn tolerance(size: Duration) -> Duration {
+    // 0.5 % is near the three digits that a report shows.
+    // The 10 ms end the bisection of a tiny size.
     (size / 200).max(Duration::from_millis(10))
 }
 
@@ -378,6 +382,7 @@ fn bisect(
         match survived {
             Some(survived) => break survived,
             None if !shows(size) => break size,
+            // Fast growth reaches a distant margin in few runs. The factor is a rough choice.
             None => (broke, step) = (size, step * 6),
         }
     };

@@ -29,6 +29,8 @@ const MOST_EVENTS: u64 = 40_000_000;
 
 /// Each size of a fault meets one pair of base runs. It meets the other pairs too, until the runs
 /// of its margin or case have taken this many events.
+/// A step with a budget of its own takes a multiple of this.
+/// Its factor is a rough weight, which trades time for the chance to meet a rare race.
 pub const ENOUGH_EVENTS: u64 = 500_000;
 
 /// This many attempts run side by side. The number is fixed, so that the result does not depend on
@@ -59,6 +61,7 @@ impl<'f> Field<'f> {
     /// Returns the pair that a size meets in a round. The first round has only the pairs with the
     /// whole work.
     pub fn pair(&self, size: usize, round: usize) -> &'f [Base] {
+        // Those are pairs 0 and 1, see `Conditions::busy_work`.
         let first = self.pairs.len().min(2);
         &self.pairs[if round < first { (size + round) % first } else { round }]
     }
@@ -84,6 +87,7 @@ impl<'f> Field<'f> {
     {
         let facts = self.subject.facts();
         let spots = bases.into_iter().flat_map(|base| {
+            // Each seed has two numbers, so that the two runs of a pair begin with other choices.
             let first = 2 * base.workload().seed + u64::from(!base.is_alone());
             let spot = move |(moment, number)| Spot { facts, base, moment, number };
             base.moments.iter().zip(first..).map(spot)

@@ -29,6 +29,7 @@ const SLOW_SIZES: u32 = 8;
 pub fn add_orders(worst: &mut Worst, field: &Field<'_>, sum: Sum) {
     let before = worst.tally.events;
     for (round, pair) in field.pairs.iter().enumerate() {
+        // The first two pairs have the longest work, so they run whatever they cost.
         if round >= 2 && worst.tally.events - before > 2 * ENOUGH_EVENTS {
             break;
         }
@@ -43,6 +44,8 @@ pub fn add_orders(worst: &mut Worst, field: &Field<'_>, sum: Sum) {
             worst.sweep(field, &spots, &|it| _ = network_first(it, field, row, sum.cut, sum));
             // A client gives up on an answer that is too late, so a shorter fault can be worse.
             let shorter = |attempt: &mut Attempt<'_>| {
+                // The spots spread over the upper three quarters.
+                // Part 0 would repeat the whole cut.
                 let size = sum.cut - part(sum.cut * 3 / 4, attempt.spot.number + 1);
                 network_first(attempt, field, row, size, sum);
             };
@@ -104,11 +107,14 @@ pub fn add_case(
         let Some(calm) = usual.drawn(seed, &mut worst.tally) else { return };
         let Some(spot) = field.spots(case, [&calm]).pop() else { continue };
         let size = size_at(&spot, case, size, 1).map(whole_millis);
+        // A cut also changes the order of messages, so it gets three of four runs.
         let (delay, rest) = match mixed(seed, 0) % 4 {
             1.. if !sum.cut.is_zero() => ((&CUT, Some(sum.cut)), sum),
             _ => ((&PAUSE, Some(sum.pause)), Sum { pause: Duration::ZERO, ..sum }),
         };
         let mut both = [(case, size), delay];
+        // The delay comes first in a third of the runs.
+        // The others aim at the recovery from the case.
         both.rotate_left(usize::from(mixed(seed, 1).is_multiple_of(3)));
         let [(first_row, first_size), (second_row, second_size)] = both;
         let fits = |size: Duration| !size.is_zero() && field.allows(&spot, size);

@@ -48,6 +48,8 @@ impl Search<'_> {
                 budget_from = self.found.tally.events;
             }
             let margin = self.larger_margin();
+            // Most seeds try a tenth below the margin, where a failure is most likely.
+            // Every third seed goes up to a third further down, to find a far smaller one.
             let further = |it| if seed % 3 == 2 { part(it / 3, seed) } else { Duration::ZERO };
             let near = self.leads.first().map(|it| it.size + part(2 * it.size, seed));
             let Some(size) = margin.map(|it| it * 9 / 10 - further(it)).or(near) else { return };
@@ -80,13 +82,16 @@ impl Search<'_> {
                 known_margin = margin;
                 budget_from = self.found.tally.events;
             }
+            // A cut also changes the order of messages, so it gets twice the budget.
             let enough = ENOUGH_EVENTS * if row.act == Act::Cut { 2 } else { 1 };
             if self.found.tally.events > budget_from + enough {
                 return;
             }
             let Some(base) = conditions.drawn(seed, &mut self.found.tally) else { return };
             let size = match margin {
+                // Even seeds stay near the margin. Odd seeds look for one that is far smaller.
                 Some(margin) => margin * 9 / 10 - part(margin / 2, seed % 2 * seed),
+                // The three factors spread the sizes from one to eight times `EVERYDAY`.
                 None => (EVERYDAY + part(EVERYDAY, seed)) * (1 << (seed % 3)),
             };
             self.try_size(row, &self.field.spots(row, [&base]), size);
@@ -101,7 +106,9 @@ impl Search<'_> {
         for seed in GRANT_SEEDS {
             let open =
                 self.goals().iter().map(|goal| self.found.below(*goal)).max().unwrap_or_default();
+            // The sizes lie on both sides of the session's end, from 0.75 to 1.75 leases.
             let size = (lease * 3 / 4 + part(lease, seed)).min(open).min(self.found.tried_up_to);
+            // Half of a lease is a rough bound for the shortest cut that ends a session.
             if size < lease / 2 || self.found.tally.events > enough {
                 return;
             }
@@ -127,6 +134,8 @@ impl Search<'_> {
                     spot.moment.kind == kind || has_shown_goal && spot.moment.is_renewal()
                 });
                 // A moment that breaks the lock by chance can do so at a far smaller size too.
+                // Only cuts have the factor 2.
+                // Their seeds take the size, a half and a quarter in turns.
                 let halves =
                     if has_shown_goal && row.sizes == Sizes::Margin(2) { seed % 3 } else { 0 };
                 self.try_size(&row, &spots, size.min(below) / (1 << halves));
