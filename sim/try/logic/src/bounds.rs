@@ -126,6 +126,7 @@ impl Bounds {
 
     /// Returns how long a run goes on after its last fault.
     pub fn aftermath(&self, lease: Option<Duration>) -> Duration {
+        // The extra second takes the run past the time at which a lock counts as stuck.
         self.stuck_after(lease).saturating_add(Duration::from_secs(1))
     }
 
@@ -145,6 +146,7 @@ impl Bounds {
         match self.follows_lease {
             true if expiry.enough() > LONGEST_LEASE => self.replacement + NO_LEASE,
             true => Duration::MAX,
+            // A short limit has no room for the whole aftermath. The fault then gets half of it.
             false => self.limit.saturating_sub(AFTERMATH).max(self.limit / 2),
         }
     }

@@ -62,6 +62,7 @@ impl Expiry {
 
     /// Returns how long a holder stops at a step of a clock. With right clocks, the lease outlasts that.
     pub fn short_stop(self) -> Duration {
+        // A quarter leaves most of the lease for the holder's work.
         Duration::from_millis(millis((self.enough() / 4).min(LONGEST_STOP)).max(1))
     }
 }

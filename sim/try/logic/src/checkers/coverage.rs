@@ -88,6 +88,7 @@ pub fn long_computation(log: &Log) -> Option<String> {
             let lengths = holds.iter().map(|hold| hold.until.saturating_since(hold.from));
             let shortest = lengths.filter(|length| !length.is_zero()).min().unwrap_or_default();
             // A renewal needs time too, and a computation can hold it up.
+            // So at most half of the lease counts as room, which is a rough bound.
             let room = lease.checked_sub(shortest).map_or(lease / 2, |room| room.min(lease / 2));
             computed >= room.max(NOTICED_COMPUTATION)
         }

@@ -42,6 +42,7 @@ pub fn patience(settings: &Settings, log: &Log) -> Patience {
             bounds.stuck_after(facts.lease.max(lease)).max(facts.stuck_after)
         }
         Faults::None if log.span.time == Time::Virtual => {
+            // A copy may rest once before it asks again. The second rest is a safety margin.
             bounds.stuck_after(lease).max(LEAST_STUCK + 2 * longest_rest(&log.steps))
         }
         _ => bounds.stuck_after(lease),
@@ -217,6 +218,8 @@ fn hang(settings: &Settings, log: &Log) -> Option<Stuck> {
         .filter(|(copy, _)| log.made.is_empty() && log.copies[*copy].ended.is_none())?;
     let is_work =
         |it: &Step| it.kind.request.is_order() || it.kind.request.purpose() == Some(Purpose::Write);
+    // Work that had begun before the standstill may still write. So only later writes count.
+    // Half of the wait is a rough bound for that.
     let has_work = log.steps.iter().any(|it| it.at > since + LONGEST_LEASE / 2 && is_work(it));
     let awaited = log.observations.statements.blocked().filter(|(waiter, _)| *waiter == copy);
     let awaited = match awaited {

@@ -83,6 +83,7 @@ impl LockState {
         let lease = millis(self.lease()?);
         Some(rounded_up(
             Duration::from_millis(lease),
+            // From 90 ms on, it counts as a lease of 100 ms of which a little is gone.
             Duration::from_millis(if lease < 90 { 10 } else { 100 }),
         ))
     }

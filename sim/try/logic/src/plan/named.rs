@@ -22,6 +22,7 @@ const DELAY: Duration = Duration::from_secs(1);
 /// The lag of the replicas. It is the longer of the two lags that `check` tries.
 const LAG: Duration = Duration::from_secs(2);
 
+/// The fault `restart` stands for a supervisor that starts the server again at once.
 const SERVER_RESTARTS_AFTER: Duration = Duration::from_millis(500);
 
 /// A late write follows each look at the lock, for this many looks before the end of a hold.

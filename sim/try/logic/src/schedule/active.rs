@@ -360,6 +360,7 @@ impl Active {
     fn wants_pair(&self, now: SimTime) -> bool {
         let Some(planned) = self.made.attempt.pairs else { return false };
         let has_pairs_left = (1..planned.count).contains(&self.made.pairs);
+        // A wait can end without a pair. Two waits for each pair are a rough allowance for that.
         let has_waits_left = self.later_waits / 2 < planned.count;
         has_pairs_left && has_waits_left && now < self.faults.over + self.baseline.length
     }
@@ -461,6 +462,7 @@ impl Active {
         let is_busy = self.orders > MANY_ORDERS
             && !self.made.attempt.is_named()
             && (self.baseline.hold < SLOW_SHOP || self.baseline.facts.is_role);
+        // The slow shop must not use up a short lease. A twentieth is a cautious share.
         if is_busy { SLOW_SHOP.min(self.baseline.expiry.enough() / 20) } else { Duration::ZERO }
     }
 

@@ -171,6 +171,7 @@ fn relies_on_old_answer(
     };
     // fencepost does not see whether a real server has kept the lock meanwhile.
     if baseline.real_lease.is_some() && attempt.row == CUT {
+        // The grant has to last for the hold, or until a renewal after about a third of the lease.
         let most = lease - baseline.hold.min(lease / 3);
         return steps.last().is_some_and(|it| it.copy == copy)
             && is_late_grant(steps, most, begins);

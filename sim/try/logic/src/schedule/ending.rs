@@ -192,6 +192,7 @@ impl Ending {
             true => now.saturating_since(closing.last_held) >= QUIET,
             false => closing.holders.is_empty(),
         };
+        // A run may close because it is full. Its holders then get half as much again to finish.
         let is_overfull = view.memory > MOST_MEMORY + MOST_MEMORY / 2;
         if is_finished || is_overfull || now >= closing.until {
             return Some(closing.reason);
@@ -208,10 +209,12 @@ impl Ending {
             hold.filter(|it| it.kind.phase == Phase::Sent && it.kind.request.is_of_shop).count()
                 >= REQUESTS_OF_LEADER
         };
+        // The last hold may be longer than usual. The factor 3 is a safety margin.
         let usual = LAST_WORK.max(3 * schedule.usual_hold.unwrap_or_default());
         match self.time {
             _ if schedule.is_of_search || view.lock.holders().into_iter().any(is_leader) => usual,
             Time::Virtual => usual.max(LONGEST_LEASE),
+            // The user has to wait for real time, so the bound is shorter.
             Time::Real => usual.max(LONGEST_LEASE / 10),
         }
     }
@@ -329,8 +332,10 @@ impl Schedule<'_> {
             false => (baseline.grants.min(MOST_IDLE_GRANTS), baseline.length),
         };
         // A copy that never sleeps has many grants between two requests of its rival.
+        // That rival asks within one round. The second round is a safety margin.
         let are_grants_used_up =
             || self.idle.grants > grants.saturating_add(FEWEST_GRANTS) && idle > 2 * round;
+        // Without faults, each moment came within `length`. The extra time is a safety margin.
         let is_time_used_up = || idle > length + 3 * round + baseline.hold.min(length);
         let has_none = !self.has_more || are_grants_used_up() || is_time_used_up();
         // The user's check may expect that the copies have done as much work as without faults.

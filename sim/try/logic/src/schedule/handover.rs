@@ -142,6 +142,7 @@ impl Successors {
             _ => expiry.until_renewed(),
         };
         let has_waited = match (made.handover.granted, made.handover.wanted) {
+            // The next hold may be longer than usual. The factor 3 is a safety margin.
             (Some(at), _) => now >= at + WORK.max(3 * made.usual_hold.unwrap_or_default()),
             (None, Some(at)) => now >= at + patience,
             (None, None) => lasted >= patience.saturating_add(SLOW_RIVAL),

@@ -83,6 +83,8 @@ pub struct Holds {
 impl Holds {
     pub fn new(seed: u64, has_database: bool) -> Self {
         // 62 % is the golden ratio, which spreads the first seeds evenly.
+        // The prime 101 lets the steps reach each percentage.
+        // With 100, they would skip the odd ones.
         let shift = (seed / FIRST_GRANTS % 101 * 62 % 101 % 100) as u32;
         Self { skips: seed % FIRST_GRANTS, shift, has_database, ..Self::default() }
     }
@@ -97,6 +99,7 @@ impl Holds {
     /// Other faults need all the time up to the order to do harm.
     fn after_read(&self, due: Named) -> Option<Duration> {
         let work = self.work.filter(|_| matches!(due, Named::Pause | Named::Crash))?;
+        // The two ticks are a safety margin, so that the fault begins before the order.
         let after = work.saturating_sub(2 * TICK) * self.shift / 100;
         (after >= TICK).then_some(after)
     }
@@ -113,6 +116,8 @@ impl Holds {
 
     /// Returns the number of rounds that follow a look. They come first.
     fn look_rounds(&self, fault: Named) -> u32 {
+        // With points, each look has a second round that ends in the next hold.
+        // See `resumes_after`.
         self.looks(fault) * if self.tries_points(fault) { 2 } else { 1 }
     }
 
@@ -234,6 +239,7 @@ impl Holds {
             }
             // A fault in each hold would leave no sample.
             (_, None) if self.tries_points(due) && self.has_guessed => None,
+            // These are guesses: a copy works in the middle of its hold, and writes near the end.
             (Named::LateWrite, length) => Some(length.map_or(NO_WRITE, |length| length * 3 / 4)),
             (_, length) => Some(length.map_or(NO_SHOP_REQUEST, |length| length / 2)),
         }
@@ -274,6 +280,7 @@ impl Holds {
         match trigger {
             // At the same point of its hold, the next holder is in the same step.
             Trigger::Time => Some(held),
+            // Halfway to the same look, the next holder has probably read and not yet written.
             Trigger::Look if self.round >= self.looks(due) => Some(held / 2),
             _ => None,
         }

@@ -127,6 +127,7 @@ impl InHolds {
             attempt.row.in_words = SERVER_DOWN.in_words;
         } else if servers.shards.all.len() > 1 && home != Some(victim) {
             attempt.row.in_words = "the death of another shard's master";
+            // The servers notice the death after `replaces_after`. The factor 2 is a safety margin.
             self.spares_servers_until =
                 now + 2 * servers.facts.replaces_after.unwrap_or_default() + ELECTION;
         }

@@ -16,6 +16,7 @@ use super::view::{Commands, ORDER};
 use crate::plan::{Attempt, Until};
 use crate::time::{OPEN, TICK};
 
+/// This stands for a supervisor such as systemd, which starts a copy again after a short wait.
 pub const COPY_RESTARTS_AFTER: Duration = Duration::from_secs(1);
 
 /// A fast clock runs at twice the speed, and a slow one at half.

@@ -87,6 +87,7 @@ impl Place<'_> {
         if let Some(comes) = comes {
             let crash = Action::Crash { node: self.rivals().next()? };
             placed.over = placed.over.max(comes);
+            // The two ticks are a safety margin, so that the rival starts after that time.
             placed.experiment.faults.push(fault(moment.delay, Some(comes + 2 * TICK), crash));
         }
         Some(placed)

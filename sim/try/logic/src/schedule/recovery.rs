@@ -125,6 +125,7 @@ impl Recovery {
         }
         // No message shows when a client of a real server looks at its clock.
         // It does so within a lease.
+        // A small step leaves time for a renewal. A third of the lease is a rough bound for that.
         if is_of_clock(made.attempt.row.act)
             && baseline.locks_on_real_server()
             && facts.lease.is_some_and(|it| made.size > it / 3 && now < faults.begins + it)
@@ -201,6 +202,7 @@ impl Recovery {
         let is_lease_seen = self.lacks_server && baseline.expiry != Expiry::Unknown;
         let may_expire = !is_lease_seen && self.has_stopped(faults, baseline, view);
         let unseen_lease = if may_expire { LONGEST_LEASE } else { Duration::ZERO };
+        // The two holds, each with an everyday delay, are a safety margin.
         let patience =
             baseline.facts.stuck_after.max(unseen_lease) + servers + 2 * (baseline.hold + EVERYDAY);
         faults.over.max(self.written.as_ref().map_or(self.last_change, Orders::last)) + patience

@@ -78,6 +78,7 @@ fn by_replays(runner: &dyn Runner, suspects: &[Pair<'_>], log: &Log) -> Option<C
         let same = suspects[place..].iter().take_while(|it| it.ends() == first.ends());
         let pair = *same.min_by_key(|it| it.rank()).unwrap_or(&first);
         // A later end would let a copy begin the pair, if its last write has made it seem at work.
+        // The two ticks are a safety margin after that commit.
         let last = times.iter().rfind(|it| **it < pair.begins()).map(|it| *it + 2 * TICK);
         if replays.is_right_before(last.unwrap_or(pair.begins()).min(pair.begins())) {
             return Some(Collision::of_pair(pair, settings, log));
@@ -152,6 +153,7 @@ impl Replays<'_> {
     }
 
     fn is_right_before(&self, at: SimTime) -> bool {
+        // The world moves in ticks, so the run ends a tick earlier. The second is a safety margin.
         let before = SimTime::after(at.elapsed().saturating_sub(2 * TICK));
         self.until(before).is_some_and(|it| it.has_passed)
     }

@@ -114,6 +114,7 @@ fn descend(runs: &mut Runs<'_>, rows: &[Row], goal: Goal) -> Result<(), RunError
         let least = failed.min_by_key(|it| (it.size, bisected.contains(&it.attempt.moment)));
         let Some(FaultResult { attempt, size, .. }) = least.cloned() else { return Ok(()) };
         let two_holders = runs.part.least(Goal::TwoHolders);
+        // Each of the two margins may be off by one tolerance.
         let are_margins_alike =
             two_holders.is_some_and(|it| it.size.abs_diff(size) <= 2 * tolerance(size));
         if goal == Goal::LostData && are_margins_alike {

@@ -44,6 +44,7 @@ pub fn baseline(settings: &Settings, log: &Log) -> Baseline {
     lengths.sort();
     let usual = lengths.get(lengths.len() / 2).copied().unwrap_or_default();
     let usual = if is_role { usual.min(lock.expiry.enough()) } else { usual };
+    // The two ticks are a safety margin, so that a fault at this time is still within the hold.
     let writes_after = at_tick(usual).saturating_sub(2 * TICK);
     let Found { moments, other_renewals } =
         Found::of(settings, log, writes.as_ref(), is_role, usual, writes_after);
@@ -58,6 +59,8 @@ pub fn baseline(settings: &Settings, log: &Log) -> Baseline {
     let has_unseen_token = settings.has_verify && settings.accepts(ViolationKind::TwoHolders);
     let has_token = lock.has_tokens || shop.has_token_on_order || has_unseen_token;
     facts.has.extend(has_token.then_some(Need::Fencing));
+    // The cap is above `until_taken` of the longest lease, so it affects only longer leases.
+    // A waiting copy asks within one round. The second round is a safety margin.
     facts.stuck_after =
         (lock.expiry.until_taken().min(3 * LONGEST_LEASE) + 2 * facts.round).max(LEAST_STUCK);
     let grants = steps.last().map_or(0, |it| it.grants);

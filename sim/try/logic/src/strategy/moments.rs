@@ -106,6 +106,7 @@ fn fit_to_end_of_work(moments: &mut Vec<Moment>, writes: &Writes, settings: &Set
     if !has_run_out {
         return;
     }
+    // The work has to last for the warm-up and a grant for each copy. The 2 is a safety margin.
     if writes.grants <= 2 * WARM + settings.copies.len() as u32 {
         moments.iter_mut().for_each(|it| it.grants = 0);
     }
@@ -132,6 +133,7 @@ fn alone_from(log: &Log) -> SimTime {
     let history = &log.run.history;
     let mut ends =
         history.notes().filter(|(_, _, note)| matches!(note, Note::Event { event: "ends", .. }));
+    // `nth` counts from 0, so this is the end of the last copy but one.
     ends.nth(log.copies.len().saturating_sub(2)).map_or(history.end(), |(_, record, _)| record.at)
 }
 

@@ -59,6 +59,8 @@ pub fn stalled(made: &[AttemptRecord]) -> impl Iterator<Item = Attempt> {
     let pooled = pooled.filter_map(|it| Some((&it.attempt, it.aftermath.behind?)));
     let unstalled = pooled.filter(|(attempt, _)| attempt.stall.is_none());
     unstalled.flat_map(|(attempt, [released, asked])| {
+        // No message shows which start changes the pool's order.
+        // So the stops overlap, a quarter apart.
         successors(asked.checked_sub(STALL / 4), |it| it.checked_sub(STALL / 4))
             .take_while(move |it| *it > released)
             .map(|after| Attempt { stall: Some(Stall { after, length: STALL }), ..attempt.clone() })
@@ -104,6 +106,7 @@ pub fn in_hold_of_overlap(part: &CaseResults, baseline: &Baseline) -> Option<Vec
     let mut all = Vec::from_iter(earlier.map(|(_, attempt)| attempt));
     let moment = Moment { grants, ..lost.attempt.moment.clone() };
     all.push(sized(&lost.attempt.row, overlap.size, &moment, baseline));
+    // Each of the two margins may be off by one tolerance.
     let do_margins_differ = || lost.size > overlap.size + 2 * tolerance(lost.size);
     (all.len() > 1 && do_margins_differ()).then_some(all)
 }

@@ -23,6 +23,7 @@ pub fn attempts(row: &Row, size: Duration, baseline: &Baseline) -> Vec<Attempt> 
     for moment in baseline.moments.iter().filter(|it| it.can_race()) {
         let once =
             Attempt { until: Until::RivalSendsIt, ..Attempt::new(&pause, Some(size), moment) };
+        // Two writes make only one pair, which `once` covers.
         if moment.count > 2 && moment.kind.request.purpose() == Some(Purpose::Write) {
             all.extend([0, 1].map(|skips| Attempt {
                 moment: moment.at_first_step(),

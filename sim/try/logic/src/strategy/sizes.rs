@@ -103,7 +103,9 @@ pub fn sized(row: &Row, size: Duration, moment: &Moment, baseline: &Baseline) ->
 /// A short hold is over before a rival asks again.
 /// So the holder stops for a part of the step, which uses up the same lease.
 fn clock_step(mut attempt: Attempt, size: Duration, baseline: &Baseline) -> Attempt {
+    // Half of a lease may be gone when a fault begins. So a step matters from the other half on.
     if size + baseline.hold >= baseline.expiry.enough() / 2 {
+        // At least half of the size stays a step of the clock.
         let stop = baseline.expiry.short_stop().saturating_sub(baseline.hold).min(size / 2);
         attempt.slow.pause = Duration::from_millis(millis(stop));
         attempt.size = Some(size - attempt.slow.pause);
@@ -121,6 +123,7 @@ fn at_earlier_timer(row: &Row, size: Duration, baseline: &Baseline) -> Option<At
     let lease = baseline
         .real_lease
         .filter(|_| is_of_server && size > EVERYDAY && !baseline.may_have_sessions())?;
+    // A sixth of a hold is a rough choice for "just before".
     let moment = grant(row, baseline)?.later_by(at_tick(lease - baseline.hold.min(lease) / 6));
     Some(Attempt { new_rival: Some(Arrival::AtFault), ..Attempt::new(row, Some(size), &moment) })
 }

@@ -130,6 +130,7 @@ fn close_limits(search: &Search<'_>) -> Option<Doubt> {
     let sizes = [sizes.pause, sizes.cut, sizes.clock, sizes.late_write].into_iter().flatten();
     let used =
         if search.limits.never.contains(ALL_LIMITS.name) { sizes.max()? } else { sizes.sum() };
+    // A hold that outlasts its lease has renewals. Half of the lease may be gone before each.
     let room = lease.checked_sub(search.baseline.hold).unwrap_or(lease / 2).checked_sub(used)?;
     let is_unbroken = search.within().all(|it| it.kinds.is_empty());
     (computed >= room.max(NOTICED) && is_unbroken).then(|| {

@@ -71,6 +71,7 @@ fn ignores_clocks(runs: &mut Runs<'_>, rows: &[Row], sizes: &[Duration]) -> Resu
         let slow = Sum { pause: at_tick(pause), ..Sum::default() };
         Some(Attempt { slow, ..Attempt::new(row, Some(size), grant(row, baseline)?) })
     };
+    // The last quarter is a safety margin, so that the pause alone does not end the lease.
     let mut pause = lease.saturating_sub(baseline.silence) * 3 / 4;
     for _ in 0..MOST_PROBES {
         let clock_steps = rows.iter().filter_map(|it| slowed(it, size, pause)).collect();

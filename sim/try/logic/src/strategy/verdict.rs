@@ -206,6 +206,7 @@ pub fn after_named(
         is_sold_out && run.log.plan.stock < MOST_STOCK
     };
     while may_restock && !settings.has_verify && is_open(&run) && needs_stock(&run) {
+        // Each try costs a run. The factor 10 reaches `MOST_STOCK` in few of them.
         let restocked = Plan { stock: 10 * run.log.plan.stock, ..run.log.plan.clone() };
         run = Arc::new(runner::run(runner, &restocked)?);
     }

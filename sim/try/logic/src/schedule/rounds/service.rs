@@ -170,6 +170,7 @@ impl<'t> Turn<'t> {
     pub fn advance_to(&mut self, wanted: &[Slot]) {
         let missing = Vec::from_iter(wanted.iter().filter(|it| self.arrived(**it).is_none()));
         // A load may wait for all answers before it sends more.
+        // Otherwise its next request comes within a period. Twice `AT_ONCE` is a safety margin.
         let patience = (self.plan.workload.fleets[0].period + 2 * AT_ONCE).min(LONGEST_WAIT);
         let longest = |request: &LoadRequest| {
             if wanted.iter().any(|it| it.is_of(request)) {
@@ -238,6 +239,7 @@ impl<'t> Turn<'t> {
                     self.commands.push(Command::Return(place));
                 }
             } else if self.is_past(answered.map_or(last + HANGS, |it| it.max(last) + 2 * AT_ONCE)) {
+                // A job may go on within `AT_ONCE` of its answer. The factor 2 is a safety margin.
                 self.record.jobs.end(request.copy);
             }
         }

@@ -146,6 +146,7 @@ pub fn with_work(place: usize, jobs: &Jobs, log: &Log, workload: &Workload) -> J
     lengths.sort_unstable();
     kind.length = lengths.get(lengths.len() / 2).copied().unwrap_or_default();
     let end = last_work.values().max().copied().unwrap_or_default();
+    // More work would have come within one period and one job. The extra time is a safety margin.
     let is_followed_by_rest =
         end + 2 * (fleet.period + kind.length) + LONG_WAIT / 2 < log.span.closed;
     kind.is_finite = fleet.is_service || log.span.end == End::AllEnded || is_followed_by_rest;

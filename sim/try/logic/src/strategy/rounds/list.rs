@@ -167,6 +167,7 @@ impl Priority {
 /// Whether another kind of job has the same writes, or fewer, and comes much more often.
 pub fn is_rare(place: usize, workload: &Workload) -> bool {
     let kind = &workload.kinds[place];
+    // The factor 4 is a rough bound for "much more often".
     workload.kinds[..place]
         .iter()
         .any(|usual| usual.writes.is_subset(&kind.writes) && usual.count() > 4 * kind.count())

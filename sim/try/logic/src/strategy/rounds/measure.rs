@@ -154,6 +154,7 @@ fn item_names(
     }
     let is_item = |all: &[String]| {
         let common = Vec::from_iter(all.iter().filter(|it| shared.contains(*it)));
+        // Some items reach only one copy, so not all names are shared. A quarter is a rough bound.
         let is_often_shared = 4 * common.len() >= all.len();
         is_often_shared && common.iter().any(|it| *it != common[0])
     };

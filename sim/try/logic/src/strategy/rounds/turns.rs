@@ -133,6 +133,7 @@ pub fn is_scheduled(jobs: &[&Job]) -> bool {
     let long_rests = rests(jobs).into_iter().filter(|(_, rest)| *rest > EVERYDAY);
     let wakes = Vec::from_iter(long_rests.map(|(job, _)| job));
     let is_on_tick = |job: &&Job| {
+        // A job may be early or late by `PUNCTUAL`, so the window is twice as wide.
         (job.began + PUNCTUAL).saturating_since(wakes[0].began).subsec_nanos()
             <= 2 * PUNCTUAL.subsec_nanos()
     };

@@ -38,6 +38,7 @@ impl State {
             None => own,
             Some(earlier) => {
                 current.let_rival_begin(turn);
+                // A leader's rival asks within one period. The extra time is a safety margin.
                 let is_stopped = current.stop_holder(turn)
                     || fleet.has_leader && !turn.is_past(since + QUIET + 2 * fleet.period);
                 let waiter = match round.rival {
@@ -69,6 +70,7 @@ impl State {
         let round = &turn.plan.list[current.entry];
         let fleet = turn.fleet(round);
         current.hold_rivals(round, turn);
+        // A job comes to the step within one rest and one job. The factor 3 is a safety margin.
         let is_late =
             turn.is_past(self.since + QUIET + 3 * (fleet.period + turn.kind(round).length));
         let is_recent = |job: &&Job| job.last > self.since || job.began >= self.since;

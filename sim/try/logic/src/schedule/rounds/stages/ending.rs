@@ -22,6 +22,7 @@ impl State {
             if turn.commands.is_empty() && turn.serve_in_turn() {
                 self.since = turn.now;
             }
+            // A request may wait for the longest lease. The factor 2 is a safety margin.
             let load_hangs = turn.now > self.since + 2 * LONGEST_LEASE;
             return if load_hangs { Stage::Close } else { Stage::Finish };
         }
@@ -31,6 +32,7 @@ impl State {
         let is_done = turn.view.load.is_none()
             && endless.peek().is_some()
             && endless.all(|it| turn.work_left(it, &None) == 0);
+        // A worker may wait for that lease too, and gets the same margin.
         let is_late = turn.now > self.since + 2 * LONGEST_LEASE
             || turn.view.load.is_some() && turn.now > self.since + LEAST_STUCK;
         let may_close = is_done || is_late || self.is_quiet(QUIET, turn);
@@ -43,12 +45,16 @@ impl State {
         let between_jobs =
             Vec::from_iter(turn.next.iter().filter(|it| it.begins_job).map(|it| it.unsent));
         for unsent in &between_jobs {
+            // The length only has to outlast this stage.
             turn.hold_copy(unsent, 2 * LONGEST_LEASE);
         }
         let at_work =
             turn.view.running().filter(|copy| between_jobs.iter().all(|it| it.copy != *copy));
         let last = at_work.filter_map(|it| turn.jobs().open_job(it)).map(|it| it.last).max();
+        // A job that is silent for its whole length is not at work.
+        // The extra time is a safety margin.
         let is_still = last.is_none_or(|it| turn.is_past(it + 2 * length + EVERYDAY));
+        // A copy may never be still. Four lengths give its job time to end, with a safety margin.
         match is_still || turn.now > self.since + QUIET + 4 * length {
             true if turn.view.memory > MOST_MEMORY => Stage::Over(End::Full),
             true if self.is_out_of_time(turn) => Stage::Over(End::Limit),
@@ -63,6 +69,7 @@ fn is_asked_in_vain(played: &Played, turn: &Turn<'_>) -> bool {
     let round = &turn.plan.list[played.entry];
     let Some(job) = played.still_refused(turn.jobs(), turn.kind(round)) else { return false };
     let may_still_expire = job.last < played.ended + LONGEST_LEASE;
+    // A worker asks again within one period. The extra time is a safety margin.
     let may_ask_again = turn.now < job.last + QUIET + 2 * turn.fleet(round).period;
     may_still_expire && may_ask_again
 }

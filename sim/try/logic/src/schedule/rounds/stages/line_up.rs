@@ -34,6 +34,7 @@ impl State {
         let has_ended = |copy: usize| turn.view.processes[copy] == Process::Ended;
         let are_ready = fleet.copies.clone().all(|it| is_back(it) || has_ended(it));
         let lacks_pair = fleet.copies.clone().filter(|it| !has_ended(*it)).count() < 2;
+        // A start may take `SLOW_START`. The factor 2 is a safety margin.
         let is_start_overdue = !are_ready && turn.now > self.since + 2 * SLOW_START;
         if lacks_pair || is_start_overdue || fleet.is_service && turn.has_load_ended() {
             return Stage::Finish;
@@ -134,6 +135,7 @@ impl State {
             return Some((entry, Pair { victim: Some(leader), rivals, ..Pair::default() }));
         }
         // Workers that cannot be lined up may still meet by themselves.
+        // A line-up takes up to one hold and one rest. The factor 2 is a safety margin.
         let is_late = last_job.is_some()
             && !round.is_last_piece
             && turn.now > self.since + 2 * (turn.longest_hold(round) + fleet.period);
@@ -156,6 +158,7 @@ fn slow_entry(round: &Round, turn: &Turn<'_>) -> Option<SlowEntry> {
     let longest_wait = if turn.plan.keeps_schedule {
         turn.plan.longest_stop
     } else {
+        // The job has to reach the step, and then its fault. The factor 2 is a safety margin.
         2 * (step.latest + kind.length)
     };
     Some(SlowEntry { step: step.id.clone(), longest_wait })

@@ -218,12 +218,15 @@ impl State {
             if turn.settings.limit_follows_lease { LONGEST_LEASE } else { turn.settings.limit };
         let is_fixed_and_over = !turn.settings.limit_follows_lease
             && self.began.is_some_and(|it| turn.now >= it + longest);
+        // The bound on the load's clock only stops a load without an end. The 2 is a safety margin.
         is_fixed_and_over || turn.load_clock() > 2 * longest
     }
 
     /// The workers may get their jobs from the load.
     /// It goes on ever more slowly, so that one round does not use it up.
     fn feed(&mut self, turn: &mut Turn<'_>) {
+        // The rests begin at half of the usual period. Later ones grow by a quarter each.
+        // Both shares are rough choices.
         let rest = (self.fed.saturating_since(self.since) / 4)
             .max(turn.plan.workload.fleets[0].period / 2);
         if turn.view.proxy.is_some()
@@ -347,6 +350,7 @@ impl State {
         let rest = rests.max().unwrap_or_default();
         let last_work = turn.jobs().worked.last().and_then(|it| turn.jobs().all[*it].work);
         let quiet_since = last_work.map(|it| it.at).unwrap_or_default().max(self.since);
+        // A worker with work left does some within one `rest`. The second is a safety margin.
         turn.is_past(quiet_since + time + 2 * rest)
     }
 }
