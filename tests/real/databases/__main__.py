@@ -112,7 +112,7 @@ def example(level, says="", edit=("", "")):
         return expect(level, line.split(" ", 2)[2], says, folder, report.splitlines())
 
 
-def orm(level, faults, edit=("", "")):
+def orm(level, faults, edit=("", ""), *words):
     """Runs the form of docs/reference/fencing.md. An edit takes one of its conditions out."""
     code = (REPOSITORY / "examples/try/orm_token.py").read_text()
     assert edit[0] in code
@@ -120,7 +120,7 @@ def orm(level, faults, edit=("", "")):
         Path(folder, "shop.py").write_text(code.replace(*edit))
         hooks = "--setup 'python3 shop.py setup' --verify 'python3 shop.py verify'"
         line = f"--with postgres --copies 2 --faults {faults} --accept overlaps {hooks} -- python3 shop.py sell"
-        return expect(level, line, folder=folder)
+        return expect(level, line, *words, folder=folder)
 
 
 def configuration():
@@ -409,7 +409,7 @@ CASES = {
     "replays-mariadb": partial(replays, "--with mariadb -- python3 seller.py get_lock 5"),
     "replays-etcd": partial(replays, "--with etcd -- python3 seller.py etcd"),
     "orm-token": partial(orm, "holds", "pause"),
-    "orm-unchecked": partial(orm, "loses-data", "pause", (", Item.token == token", "")),
+    "orm-unchecked": partial(orm, "loses-data", "pause", (", Item.token == token", ""), "does not compare the token"),
     "orm-loaded-object": partial(orm, "loses-data", "none", ("write(item.id, token, pieces)", "write(item.id, token, item.pieces)")),
     "configuration": configuration,
     "secret-columns": secret_columns,

@@ -21,7 +21,7 @@ use crate::table::NO_FAULT;
 /// bound of a stuck lock.
 const SELDOM: u32 = 8;
 
-/// The judge needs several failed orders before attempt says that a shop sells nothing.
+/// The judge needs several failed orders before it says that a shop sells nothing.
 const TURNS: u32 = 8;
 
 /// Lets a rival come at each moment of the user's whole work, and lets all of the user's clients

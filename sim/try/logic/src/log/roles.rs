@@ -189,5 +189,8 @@ fn can_undo(take: &Exchange, later: &[&Exchange], is_verified: bool) -> bool {
             && later.iter().filter_map(|it| written(it)).all(|it| it.columns == undo.columns);
     let has_same_columns =
         undo.columns.iter().all(|(name, _)| taken.columns.iter().any(|(own, _)| own == name));
-    !undo.is_insert && has_same_columns && (is_constant || !is_verified)
+    // A write of the data needs both signs.
+    let looks_like_release =
+        if is_verified { has_same_columns && is_constant } else { has_same_columns || is_constant };
+    !undo.is_insert && looks_like_release
 }

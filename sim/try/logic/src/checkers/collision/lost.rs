@@ -8,12 +8,13 @@ use std::ptr;
 use std::time::Duration;
 
 use fencepost_faults::FaultKind;
+use fencepost_protocols::Ttl;
 use fencepost_search::table::{EVERYDAY, SERVER_DOWN, SIGTERM};
 
 use super::locks::{Held, asked, lock_of, may_have_unseen_lock, second_hold};
 use super::mistake::{self, Cause};
 use super::rows::last_fault;
-use super::updates::{Pair, Update, done};
+use super::updates::{Pair, Update, call_began, done};
 use crate::log::{Exchange, Log};
 use crate::plan::{Role, Roles};
 
@@ -66,7 +67,9 @@ pub fn blame<'l>(pair: Pair<'l>, all: &[Held], log: &'l Log) -> Option<Blame<'l>
             let bare = if one.is_none() { first } else { second };
             let is_certain = log.observations.lines.has_any
                 || !log.traffic.calls.is_empty() && !may_have_unseen_lock(&case.job(bare), log);
-            return plain(mistake::NO_LOCK, bare).filter(|_| is_certain);
+            return case
+                .after_release(bare)
+                .or(plain(mistake::NO_LOCK, bare).filter(|_| is_certain));
         }
     };
     if sides.iter().any(|(update, lock)| second_hold(update, lock, all).is_some()) {
@@ -89,7 +92,7 @@ pub fn blame<'l>(pair: Pair<'l>, all: &[Held], log: &'l Log) -> Option<Blame<'l>
         return Some(found);
     }
     let of_rival =
-        case.looks_first(holder, next, held).or_else(|| case.foreign_release(next, held, taken));
+        case.foreign_release(next, held, taken).or_else(|| case.looks_first(holder, next, held));
     of_rival.or_else(|| plain(case.loss_of_lock(holder, held, taken)?, holder))
 }
 
@@ -102,18 +105,7 @@ impl<'l> Case<'l> {
     /// Returns the requests of an update's job until its commit.
     /// They may begin with those of jobs that were refused.
     fn job(&self, update: Update<'l>) -> Vec<&'l Exchange> {
-        let calls = self
-            .log
-            .traffic
-            .calls
-            .iter()
-            .filter(|it| it.copy == update.copy() && it.at <= update.read.sent);
-        let began = calls
-            .filter(|it| {
-                it.answer.map(|(_, at)| at).or(it.broken).is_none_or(|it| it > update.read.sent)
-            })
-            .map(|it| it.at)
-            .min();
+        let began = call_began(update.read, self.log);
         let own = self
             .log
             .traffic
@@ -139,6 +131,15 @@ impl<'l> Case<'l> {
             && take.is_granted()
             && take.reply.as_ref().is_some_and(|it| !it.is_in_transaction);
         has_ended.then(|| Blame { cause: mistake::AUTOCOMMIT, update, shown: vec![take] })
+    }
+
+    /// Finds a job that has released each of its locks before its read, as a retry outside of them has.
+    fn after_release(&self, update: Update<'l>) -> Option<Blame<'l>> {
+        let job = self.job(update);
+        let last = |role| job.iter().copied().rfind(|it| self.roles.of(&it.request) == role);
+        let (take, release) = last(Role::Take).zip(last(Role::Release))?;
+        let is_over = take.is_granted() && (take.sent..update.read.sent).contains(&release.sent);
+        is_over.then(|| Blame { cause: mistake::AFTER_RELEASE, update, shown: vec![take, release] })
     }
 
     /// Finds a job that has asked for a lock last without success.
@@ -218,9 +219,8 @@ impl<'l> Case<'l> {
         let near = writes.filter(|it| {
             it.sent + SOON >= update.read.sent && it.sent <= update.commit.sent + SOON
         });
-        BTreeSet::from_iter(near.filter_map(|it| Some(it.request.data().first()?.name.clone())))
-            .len()
-            > 1
+        let changed = near.flat_map(|it| &it.request.accesses).filter(|it| it.is_write);
+        BTreeSet::from_iter(changed.map(|it| (&it.place, &it.filter))).len() > 1
     }
 
     /// Finds a look at the lock that was out of date when its copy took the lock.
@@ -249,20 +249,23 @@ impl<'l> Case<'l> {
         })
     }
 
-    /// Finds the release of another copy that has freed the holder's lock, after a refusal.
+    /// Finds the write with which a refused job has freed the holder's lock.
     fn foreign_release(&self, next: Update<'l>, held: &Held, taken: &Held) -> Option<Blame<'l>> {
-        let is_in_hold = |it: &Exchange| (held.from..=taken.from).contains(&done(it));
-        let of_others = || {
-            self.log.traffic.exchanges.iter().filter(|it| it.copy != held.copy && is_in_hold(it))
-        };
+        let of_others = || self.log.traffic.exchanges.iter().filter(|it| it.copy != held.copy);
         let is_for =
             |it: &Exchange, role| asked(it, role, &self.roles).as_ref() == Some(&held.name);
-        let mut releases = of_others().filter(|it| {
-            is_for(it, Role::Release)
-                && it.has_written()
-                && it.reply.as_ref().is_some_and(|it| it.rows != [["0"]])
-        });
-        releases.find_map(|release| {
+        let frees = |write: &&Exchange| {
+            // A write that only a fault brings about has the role of a renewal.
+            let has_no_ttl = write.request.accesses.iter().all(|it| it.ttl.is_none());
+            let is_by_force =
+                is_for(write, Role::Renewal) && has_no_ttl && taken.from <= done(write) + SOON;
+            let is_release = is_for(write, Role::Release)
+                && write.reply.as_ref().is_some_and(|it| it.rows != [["0"]]);
+            (held.from..=taken.from).contains(&done(write))
+                && write.has_written()
+                && (is_release || is_by_force)
+        };
+        of_others().filter(frees).find_map(|release| {
             let ask = of_others().rfind(|it| {
                 (it.copy, &it.server) == (release.copy, &release.server)
                     && it.sent < release.sent
@@ -281,12 +284,22 @@ impl<'l> Case<'l> {
     fn loss_of_lock(&self, holder: Update<'l>, held: &Held, taken: &Held) -> Option<Cause> {
         let log = self.log;
         let lasted = taken.from.saturating_since(held.from);
-        let has_lease = self
+        let take = self
             .job(holder)
-            .iter()
-            .any(|it| it.request.may_write() && self.roles.of(&it.request) == Role::Take);
-        let is_expired =
-            log.lock.last.lease().map_or(has_lease && lasted > SOON, |it| lasted >= it / 2);
+            .into_iter()
+            .rfind(|it| it.request.may_write() && self.roles.of(&it.request) == Role::Take);
+        let has_lease = take.is_some();
+        let lease = match take.and_then(|it| it.request.accesses.first()?.ttl) {
+            Some(Ttl::After(ttl)) => Some(ttl),
+            _ => None,
+        };
+        // A step of the server's clock shortens a lease.
+        let may_have_ended = lease.is_none_or(|it| lasted + EVERYDAY >= it / 2);
+        let is_expired = log
+            .lock
+            .last
+            .lease()
+            .map_or(has_lease && lasted > SOON && may_have_ended, |it| lasted >= it / 2);
         let begun =
             log.run.faults.iter().filter(|it| it.began_at.is_some_and(|at| at <= taken.from));
         let faults = Vec::from_iter(begun.filter(|it| !log.is_hold_back(it)).map(|it| &it.fault));

@@ -40,6 +40,8 @@ const fn cause(mistake: Mistake, fix: &'static str) -> Cause {
 
 pub const NO_LOCK: Cause =
     cause(Mistake::NoLock, "take one lock that all copies share, from the read until the commit");
+pub const AFTER_RELEASE: Cause =
+    cause(Mistake::NoLock, "keep the lock from the read until the commit, also in a retry");
 pub const DIFFERENT_LOCKS: Cause = cause(
     Mistake::DifferentLocks,
     "name the lock after the data, so that all copies take the same one",
@@ -115,7 +117,7 @@ pub const KILLED_WITH_LOCK: Cause = cause(
 );
 pub const ENDLESS_RENEWAL: Cause = cause(
     Mistake::EndlessRenewal,
-    "stop the renewals before the release, so that they also end if it fails",
+    "stop the renewals on every path and before the release, so that they also end if it fails",
 );
 pub const RENEWED_BY_RIVALS: Cause = cause(
     Mistake::EndlessRenewal,

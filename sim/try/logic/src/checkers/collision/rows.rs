@@ -116,7 +116,6 @@ pub fn event(exchange: &Exchange) -> (SimTime, String) {
 
 /// Returns the first request of a job, and its last steps with the faults that have hit it.
 pub fn of_job<'l>(job: &Job, settings: &Settings, log: &'l Log) -> Option<(&'l Exchange, Events)> {
-    let steps = Vec::from_iter(job.steps.iter().map(|it| &log.traffic.exchanges[it.exchange]));
     // A server runs the requests of one instant in the order in which they were sent.
     let in_order = |place: usize| {
         let exchanges = &log.traffic.exchanges;
@@ -129,15 +128,17 @@ pub fn of_job<'l>(job: &Job, settings: &Settings, log: &'l Log) -> Option<(&'l E
         let earlier = exchanges[..place].iter().rev().take_while(|it| it.sent == first.sent);
         (at + Duration::from_nanos(earlier.count() as u64), text)
     };
-    let shown = &job.steps[steps.len().saturating_sub(MOST_REQUESTS)..];
-    let mut all = Vec::from_iter(shown.iter().map(|it| in_order(it.exchange)));
+    let mut all = Vec::from_iter(job.steps.iter().map(|it| in_order(it.exchange)));
+    // A client may send one request to each of several servers.
+    all.dedup_by(|(_, next), (_, first)| next == first);
+    all.drain(..all.len().saturating_sub(MOST_REQUESTS));
     let until = last_fault(log)
         .filter(|it| it.copy == job.copy)
         .map_or(job.last, |it| it.began.max(job.last));
     // A pause before its first request ends just before the job begins.
     let from = SimTime::after(job.began.elapsed().saturating_sub(2 * TICK));
     all.extend(faults(job.copy, [from, until], settings, log));
-    Some((*steps.first()?, all))
+    Some((&log.traffic.exchanges[job.steps.first()?.exchange], all))
 }
 
 /// Names the copy of a request, and the request of the load that it has served then.
@@ -215,6 +216,9 @@ pub fn short_write(write: &Exchange, access: &Access, column: Option<&str>) -> S
     }
 }
 
+/// One round gives a copy up to so many faults.
+const MOST_FAULTS: usize = 3;
+
 /// Returns the faults that have hit a copy within a time.
 pub fn faults(copy: usize, [from, until]: [SimTime; 2], settings: &Settings, log: &Log) -> Events {
     let own = log.run.faults.iter().filter(|it| !log.is_hold_back(it)).filter_map(|made| {
@@ -240,7 +244,7 @@ pub fn faults(copy: usize, [from, until]: [SimTime; 2], settings: &Settings, log
                 .map(|at| (at, "(gets SIGKILL)".to_owned()));
             [(it.began, "(gets SIGTERM)".to_owned())].into_iter().chain(kill).collect()
         }
-        None => own.rev().take(MOST_SHOWN).collect(),
+        None => own.rev().take(MOST_FAULTS).collect(),
     }
 }
 

@@ -24,7 +24,7 @@ impl Collision {
         let cause = found.as_ref().map(|it| it.cause);
         // The later read is the one that should have seen the other write.
         let mut sides = [pair.first, pair.second];
-        sides.sort_by_key(|it| done(it.read));
+        sides.sort_by_key(|it| (!it.is_blind(), done(it.read)));
         let blamed = found.as_ref().map_or(sides[1], |it| it.update);
         let other = if blamed.copy() == sides[0].copy() { sides[1] } else { sides[0] };
         let [reader, writer] = match cause.map(|it| it.mistake) {
@@ -58,7 +58,7 @@ impl Collision {
         });
 
         Self {
-            summary: summary(cause, blamed, other.copy() + 1),
+            summary: summary(cause, blamed, other),
             read: Some(reader.read.request.text.clone()),
             write: writer.write.request.text.clone(),
             mistake: cause.map(|it| it.mistake),
@@ -116,7 +116,8 @@ impl Collision {
     }
 }
 
-fn summary(cause: Option<Cause>, blamed: Update<'_>, other: usize) -> String {
+fn summary(cause: Option<Cause>, blamed: Update<'_>, rival: Update<'_>) -> String {
+    let other = rival.copy() + 1;
     let copy = blamed.copy() + 1;
     let commit = if std::ptr::eq(blamed.commit, blamed.write) {
         "write"
@@ -128,6 +129,9 @@ fn summary(cause: Option<Cause>, blamed: Update<'_>, other: usize) -> String {
             "The lease of copy {copy} ended before its {commit}, \
              so copy {other} got the lock and read an old value."
         ),
+        _ if cause == Some(mistake::AFTER_RELEASE) => {
+            format!("Copy {copy} worked after it had released its lock, beside copy {other}.")
+        }
         _ if cause == Some(mistake::NO_MAJORITY) => {
             format!("Copy {copy} worked without a majority of the servers, beside copy {other}.")
         }
@@ -147,6 +151,12 @@ fn summary(cause: Option<Cause>, blamed: Update<'_>, other: usize) -> String {
         Some(Mistake::UncheckedToken) => format!(
             "Copy {copy} had lost its lock to copy {other}. Its {commit} still took effect, \
              since it does not compare the token."
+        ),
+        Some(Mistake::NoLock) if blamed.is_blind() => {
+            format!("Copy {copy} wrote without a lock, so copy {other} overwrote that change.")
+        }
+        Some(Mistake::NoLock) | None if rival.is_blind() => format!(
+            "Copy {other} wrote after the read of copy {copy}, which then overwrote that change."
         ),
         Some(Mistake::NoLock) => format!(
             "Copy {copy} took no lock that kept copy {other} away, \
@@ -192,7 +202,9 @@ fn events(update: Update<'_>, lock: Option<&Held>, is_stale: bool, log: &Log) ->
     });
     let read = short_read(update.read, column);
     let mark = if is_stale { "   ← stale" } else { "" };
-    all.push((ran_at(update.read), format!("{read} → {}{mark}", result(update.read, column))));
+    if !update.is_blind() {
+        all.push((ran_at(update.read), format!("{read} → {}{mark}", result(update.read, column))));
+    }
     all.push((ran_at(update.write), short_write(update.write, update.access, column)));
     if !std::ptr::eq(update.commit, update.write) {
         // A late write and its commit can arrive together.

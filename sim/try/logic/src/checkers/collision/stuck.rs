@@ -143,15 +143,25 @@ struct Wait<'l> {
     waited: Duration,
 }
 
+impl Wait<'_> {
+    /// A reader expects another copy to wait. So the holder's own wait has to be twice as long.
+    fn weight(&self) -> Duration {
+        if self.refused.copy == self.take.copy { self.waited / 2 } else { self.waited }
+    }
+}
+
 fn longest_wait<'l>(
     all: &[&'l Exchange],
     until: SimTime,
     roles: &Roles,
     log: &Log,
 ) -> Option<Wait<'l>> {
-    let is_of_other_job = |take: &Exchange, ask: &Exchange| {
+    // A request of the holder's own job may have got lost.
+    let is_wait = |take: &Exchange, ask: &Exchange| {
         let mut calls = log.traffic.calls.iter().filter(|it| it.copy == ask.copy);
-        ask.copy != take.copy || calls.any(|it| take.sent < it.at && it.at <= ask.sent)
+        ask.is_answered
+            || ask.copy != take.copy
+            || calls.any(|it| take.sent < it.at && it.at <= ask.sent)
     };
     let mut grants = BTreeMap::new();
     let mut longest: Option<Wait<'_>> = None;
@@ -161,13 +171,14 @@ fn longest_wait<'l>(
         if ask.is_granted() && ask.is_answered {
             grants.insert(lock, ask);
         } else if let Some(&take) = grants.get(&lock)
-            && is_of_other_job(take, ask)
+            && is_wait(take, ask)
             && ask.done.is_some()
         {
             let end = if ask.is_answered { done(ask) } else { until };
             let waited = end.saturating_since(done(take));
-            if longest.is_none_or(|it| it.waited < waited) {
-                longest = Some(Wait { take, refused: ask, waited });
+            let wait = Wait { take, refused: ask, waited };
+            if longest.is_none_or(|it| it.weight() < wait.weight()) {
+                longest = Some(wait);
             }
         }
     }
@@ -232,6 +243,19 @@ impl<'l> Left<'l> {
         })
     }
 
+    /// Whether a reset has broken the lock's connection while it was idle. A release then fails
+    /// inside the client, and no server sees it.
+    fn may_have_hidden_release(&self, log: &Log) -> bool {
+        let is_reset = log.run.faults.iter().any(|it| {
+            let action = &it.fault.action;
+            let hits_server = action.nodes().contains(&self.take.server.as_str());
+            matches!(action, Action::DropConnection(_))
+                && hits_server
+                && it.began_at > self.take.done
+        });
+        is_reset && self.unanswered.is_some_and(|it| it.connection != self.take.connection)
+    }
+
     /// Whether the program sets the expiry in a second request, as with `SETNX` and `EXPIRE`.
     fn sets_expiry_later(&self, roles: &Roles, log: &Log) -> bool {
         let take = &self.take.request;
@@ -284,6 +308,9 @@ impl<'l> Left<'l> {
             ),
             (Some(_), Some(_)) => {
                 (mistake::ENDLESS_RENEWAL, "failed to release its lock, and went on renewing it")
+            }
+            (Some(_), None) if self.may_have_hidden_release(log) => {
+                (mistake::ENDLESS_RENEWAL, "went on renewing its lock after an error")
             }
             _ if lacks_expiry && ttl.is_none() && self.sets_expiry_later(&roles, log) => {
                 (mistake::LATE_EXPIRY, "took the lock, and did not get to set its expiry")

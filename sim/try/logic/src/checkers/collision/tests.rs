@@ -1,6 +1,6 @@
 use super::{Collision, Mistake, commits, pairs};
 use crate::log::{Call, Log};
-use crate::testing::{at, settings, shop, with};
+use crate::testing::{at, redis, settings, shop, with};
 
 const EARLY_RELEASE: &str = "1 BEGIN / 1 LOCK 7 / 1 READ 200 / 1 WRITE 199 / 1 UNLOCK 7
     2 LOCK 7 / 2 READ 200 / 1 COMMIT / 2 WRITE 199 / 2 UNLOCK 7";
@@ -171,10 +171,48 @@ fn an_early_look_at_the_item_does_not_hide_an_unchecked_token() {
     };
     let write = "UPDATE item SET stock = 8, sold = sold + 1 WHERE id = 1";
     let (first, second) = (claim(1, 1), claim(2, 2));
-    let log =
-        shop(&format!("1 READ 9 / 2 READ 9 / {first} / wait / {second} / 2 {write} / 1 {write}"));
-    let likeliest = pairs(&log).into_iter().min_by_key(|it| it.rank()).unwrap();
-    for update in [likeliest.first, likeliest.second] {
-        assert!(update.read.request.text.contains("token"), "the read under the lock is stale too");
+    for writes in [format!("2 {write} / 1 {write}"), format!("1 {write} / 2 {write}")] {
+        let log = shop(&format!("1 READ 9 / 2 READ 9 / {first} / wait / {second} / {writes}"));
+        let likeliest = pairs(&log).into_iter().min_by_key(|it| it.rank()).unwrap();
+        for update in [likeliest.first, likeliest.second] {
+            assert!(update.read.request.text.contains("token"), "it is the read under the lock");
+            assert_eq!(update.write.request.text, write);
+        }
+    }
+}
+
+#[test]
+fn a_write_without_a_read_is_lost_if_a_holder_overwrites_it() {
+    let blind = "UPDATE item SET stock = stock + 1 WHERE id = 1";
+    let text = format!("2 READ 9 / 1 LOCK 7 / 1 READ 9 / 2 {blind} / 1 WRITE 8");
+    // The first read belongs to an earlier request of the load.
+    let call = Call { copy: 1, at: at(35), ..Call::default() };
+    let found = collision(&with(shop(&text), |it| it.traffic.calls = vec![call]));
+    assert_eq!(found.summary, "Copy 2 wrote without a lock, so copy 1 overwrote that change.");
+    assert_eq!(found.write, blind);
+}
+
+/// Each command has the number of its copy, and the time in milliseconds.
+fn of_redis(commands: &[(usize, u64, &str)]) -> Log {
+    let text = Vec::from_iter(commands.iter().map(|it| it.2)).join(" / ");
+    let mut log = with(shop(""), |it| it.traffic = redis(&text));
+    let of_sql = shop("1 READ 9 / 2 READ 9").traffic.exchanges;
+    for (exchange, &(copy, ms, _)) in log.traffic.exchanges.iter_mut().zip(commands) {
+        (exchange.copy, exchange.connection) = (copy - 1, of_sql[copy - 1].connection);
+        (exchange.sent, exchange.done) = (at(ms), Some(at(ms)));
+    }
+    log
+}
+
+#[test]
+fn the_value_tells_whether_a_read_has_missed_a_write_of_the_same_instant() {
+    for (read, lost) in [("GET b -> :1", vec!["b"]), ("GET b -> :2", vec![])] {
+        let log = of_redis(&[
+            (1, 1, "MGET a b -> :1"),
+            (1, 2, "MSET a 0 b 2 -> +OK"),
+            (2, 2, read),
+            (2, 3, "SET b 7 -> +OK"),
+        ]);
+        assert_eq!(Vec::from_iter(pairs(&log).iter().map(|it| &*it.first.access.place)), lost);
     }
 }

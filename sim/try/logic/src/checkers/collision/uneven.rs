@@ -84,7 +84,9 @@ fn has_repeated_tick(one: &Job, other: &Job, log: &Log) -> bool {
     let fleet = &workload.fleets[workload.fleet_of(one.copy)];
     let is_before = |first: &Job, next: &Job| {
         let is_same_tick = next.began < first.began + fleet.period / 2;
-        is_same_tick && first.work.zip(next.first_take).is_some_and(|(work, take)| work.at <= take)
+        let mut requests = next.exchanges.iter().map(|it| &log.traffic.exchanges[*it]);
+        let take = requests.rfind(|it| workload.roles.of(&it.request) == Role::Take);
+        is_same_tick && first.work.zip(take).is_some_and(|(work, take)| work.at <= done(take))
     };
     let have_worked = [one, other].iter().all(|it| it.work.is_some() && it.first_take.is_some());
     fleet.is_scheduled && have_worked && (is_before(one, other) || is_before(other, one))
@@ -192,7 +194,9 @@ impl Collision {
         let rival = [false, true].into_iter().find_map(|it| {
             let has_worked_meanwhile =
                 |it: &Job| it.work.is_some() && Some(it.began) <= played.healed;
-            played.rivals(jobs, it, played.ended).min_by_key(|rival| !has_worked_meanwhile(rival))
+            played
+                .rivals(jobs, it, played.ended)
+                .min_by_key(|rival| (!has_worked_meanwhile(rival), rival.work.is_none()))
         });
         let job = &jobs.all[played.job?];
         let own = of_job(job, settings, log)?;

@@ -17,6 +17,7 @@ const MOST_EARLIER: usize = 200;
 /// A read, and a committed write of the same copy to the same data.
 #[derive(Clone, Copy, Debug)]
 pub struct Update<'l> {
+    /// The write itself if the job has not read the data, as with `DECR`.
     pub read: &'l Exchange,
     pub write: &'l Exchange,
     /// The part of the write that changes this data.
@@ -36,6 +37,10 @@ impl Update<'_> {
         done(self.commit)
     }
 
+    pub fn is_blind(&self) -> bool {
+        std::ptr::eq(self.read, self.write)
+    }
+
     fn has_same_read(&self, other: &Self) -> bool {
         let seen = |it: &Self| {
             Some((&it.read.request.text, &it.read.request.secrets, &it.read.reply.as_ref()?.rows))
@@ -51,10 +56,14 @@ impl Update<'_> {
         let are_updates = !own.is_insert && !other.is_insert;
         let is_same_row = are_updates && own.filter == other.filter && share_column(own, other);
         let rests_on_read = self.overwrites() || self.read.request.accesses.len() > 1;
-        is_same_row
-            && rests_on_read
-            && self.read.reply.is_some()
-            && done(self.read) < earlier.committed()
+        let Some(reply) = &self.read.reply else { return false };
+        // Of two requests of one instant, only the values tell which came first.
+        let mut written = other.columns.iter().filter_map(|(_, value)| value.as_ref()).peekable();
+        let lacks_values = written.peek().is_some()
+            && written.all(|it| !reply.rows.iter().any(|row| row.contains(it)));
+        let is_early = done(self.read) < earlier.committed()
+            || done(self.read) == earlier.committed() && lacks_values;
+        is_same_row && rests_on_read && is_early
     }
 
     /// Whether it sets a value that the program has computed.
@@ -106,7 +115,12 @@ impl Pair<'_> {
 
     /// Of several pairs of the same two requests, the lowest one is the likeliest cause.
     pub fn rank(&self) -> u8 {
-        match (self.second.overwrites(), self.second.access.is_insert) {
+        let [first, second] = [self.first.access, self.second.access];
+        let is_whole = |it: &Access| it.is_insert || it.columns.is_empty();
+        // A write of other columns has undone nothing.
+        let has_same_target = is_whole(first) || is_whole(second) || share_column(first, second);
+        match (self.second.overwrites() && has_same_target, second.is_insert) {
+            _ if self.first.is_blind() => 3,
             (true, _) => 0,
             (_, true) => 1,
             _ => 2,
@@ -140,12 +154,42 @@ fn committed(log: &Log) -> Vec<(usize, &Exchange)> {
     all
 }
 
+/// Adds the commands that have changed nothing in a `MULTI` with other writes. Their job could not
+/// look at that result in time.
+fn with_refused<'l>(writes: Vec<(usize, &'l Exchange)>, log: &Log) -> Vec<(usize, &'l Exchange)> {
+    let exchanges = &log.traffic.exchanges;
+    let mut all = Vec::new();
+    for batch in writes.chunk_by(|(_, one), (_, next)| std::ptr::eq(*one, *next)) {
+        all.extend(batch);
+        let (_, commit) = batch[0];
+        if commit.request.statement.is_sql() || commit.request.control.is_none() {
+            continue;
+        }
+        let from = exchanges.partition_point(|it| it.sent < commit.sent);
+        let together = (from..exchanges.len()).take_while(|it| exchanges[*it].sent == commit.sent);
+        let is_refused = |place: &usize| {
+            let is_own = exchanges[*place].connection == commit.connection;
+            is_own && batch.iter().all(|(write, _)| write != place)
+        };
+        all.extend(together.filter(is_refused).map(|it| (it, commit)));
+    }
+    all
+}
+
+/// Returns when the oldest request of the load began that a copy was serving at this step.
+pub fn call_began(step: &Exchange, log: &Log) -> Option<SimTime> {
+    let earlier = log.traffic.calls.iter().filter(|it| it.copy == step.copy && it.at <= step.sent);
+    let open = earlier
+        .filter(|it| it.answer.map(|(_, at)| at).or(it.broken).is_none_or(|it| it > step.sent));
+    open.map(|it| it.at).min()
+}
+
 /// Returns all pairs in the order of their ends.
 pub fn pairs(log: &Log) -> Vec<Pair<'_>> {
     let mut all = Vec::new();
     let mut by_place = BTreeMap::<_, Vec<Update<'_>>>::new();
     let keys = log.lock_keys();
-    for (write, commit) in committed(log) {
+    for (write, commit) in with_refused(committed(log), log) {
         for second in updates(log, &keys, write, commit) {
             let earlier = by_place.entry(&second.access.place).or_default();
             let since_snapshot = earlier.iter().rev().take_while(|it| {
@@ -158,7 +202,8 @@ pub fn pairs(log: &Log) -> Vec<Pair<'_>> {
             let missed = rivals
                 .clone()
                 .find(|it| it.has_same_read(&second))
-                .or_else(|| rivals.filter(|it| second.undoes(it)).last());
+                .or_else(|| rivals.filter(|it| second.undoes(it)).max_by_key(|it| !it.is_blind()))
+                .filter(|_| !second.is_blind());
             all.extend(missed.map(|first| Pair { first: *first, second }));
             earlier.push(second);
         }
@@ -179,15 +224,23 @@ fn updates<'l>(
         let earlier = log.traffic.exchanges[..until].iter().enumerate().rev();
         earlier.filter(|(_, it)| it.copy == write.copy).take(MOST_EARLIER)
     };
-    let job = own(place).take_while(|(_, earlier)| !ends_last_job(earlier, write));
+    let began = call_began(write, log).unwrap_or_default();
+    let job = own(place)
+        .take_while(|(_, earlier)| earlier.sent >= began && !ends_last_job(earlier, write));
+    let written = write.request.accesses.iter().filter(|it| {
+        it.is_write && (write.request.statement.is_sql() || !keys.contains(&*it.place))
+    });
     for (at, read) in job.filter(|(_, it)| it.has_succeeded()) {
-        let mut written = write.request.accesses.iter().filter(|it| {
-            it.is_write && (write.request.statement.is_sql() || !keys.contains(&*it.place))
-        });
-        let access = written
-            .find(|written| read.request.accesses.iter().any(|it| is_changed_by(it, written)));
-        let is_new = all.iter().all(|it| it.read.request.statement != read.request.statement);
-        if let Some(access) = access.filter(|_| is_new) {
+        let is_read =
+            |written: &&Access| read.request.accesses.iter().any(|it| is_changed_by(it, written));
+        for access in written.clone().filter(is_read) {
+            let is_known = |it: &Update<'_>| {
+                it.access.place == access.place
+                    && it.read.request.statement == read.request.statement
+            };
+            if all.iter().any(is_known) {
+                continue;
+            }
             let is_open = |it: &Exchange| it.reply.as_ref().is_some_and(|it| it.is_in_transaction);
             let before = own(at).map(|(_, it)| it).filter(|it| it.connection == read.connection);
             let reads = before
@@ -201,6 +254,16 @@ fn updates<'l>(
                 snapshot: reads.last().filter(|_| takes_snapshot(read)),
             });
         }
+    }
+    if all.is_empty() {
+        let changes = written.filter(|it| !it.is_insert);
+        all.extend(changes.map(|access| Update {
+            read: write,
+            write,
+            access,
+            commit,
+            snapshot: None,
+        }));
     }
     // A new row changes a read of its own table for sure, and a join only if the other table has a
     // partner.

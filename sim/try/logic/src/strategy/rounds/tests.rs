@@ -147,3 +147,10 @@ fn only_a_server_with_locks_and_without_data_stays_down() {
     assert_eq!(stopped(Target::Follower, "db unused locks").unwrap(), "locks");
     assert_eq!(stopped(Target::Master, "unused locks").unwrap(), "locks");
 }
+
+#[test]
+fn a_release_may_clear_more_columns_than_its_take_has_set() {
+    let log = log("1 takes 7, 1 UPDATE item SET stock = 8, 1 UPDATE lease SET owner = '',ends = 0");
+    let roles = log.traffic.exchanges.iter().map(|it| log.roles().of(&it.request));
+    assert_eq!(Vec::from_iter(roles), [Role::Take, Role::Write, Role::Release]);
+}
