@@ -4,7 +4,7 @@
     python3 tests/real/drawn FENCEPOST SEED 200 --fixes    also follows each printed fix, and runs the gate again
     python3 tests/real/drawn FENCEPOST SEED --only 7 12    these programs
     python3 tests/real/drawn FENCEPOST SEED --show 7       the report of one program
-    python3 tests/real/drawn FENCEPOST hard                a fixed list of programs that are easy to get wrong
+    python3 tests/real/drawn FENCEPOST hard                a fixed list of programs that are easy to get wrong; `correct` is another list
     python3 tests/real/drawn FENCEPOST --reports           compares one report for each flaw with reports.txt; --write renews it
 
 It needs PostgreSQL and MariaDB, and no library. It fails on a false pass, a false alarm, a wrong level or mistake, and a fix that does not cure.
@@ -22,7 +22,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import reports
-from designs import FLAWS, HARD, draw
+from designs import FLAWS, LISTS, draw
 
 HARMLESS = {"right pass", "right mistake", "no mistake", "not judged", "cured"}
 # One of so many programs may be not judged, and one of so many failures may have no mistake.
@@ -90,7 +90,7 @@ with tempfile.TemporaryDirectory() as folder:
     with ThreadPoolExecutor(options.jobs) as pool:
         if options.reports:
             sys.exit(reports.compare(text_of, pool, options.write))
-        judged = list(pool.map(judge, options.only or range(len(HARD) if options.seed == "hard" else options.count)))
+        judged = list(pool.map(judge, options.only or range(len(LISTS[options.seed]) if options.seed in LISTS else options.count)))
 
 tally = Counter(result for results, _ in judged for result in results)
 print(", ".join(f"{count} {result}" for result, count in tally.most_common()))

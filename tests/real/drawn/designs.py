@@ -115,6 +115,8 @@ FLAWS = {
         "release only",
         lambda it: it.locks("lease", "lease-row") and it.loser == "refused" and it.items == "one" and it.form != "cron",
     ),
+    "deletes-old-lock": Flaw("foreign-release", "release only", lambda it: it.locks("lease") and it.items == "one"),
+    "retry-after-release": Flaw("no-lock", "also in a retry", lambda it: it.locks(*NAMED)),
     "blind-retry": Flaw("repeated-write", "not send a write again", lambda it: it.lock in LEASES),
     "ignored-conflict": Flaw("unchecked-write", "roll back", lambda it: it.lock == "version" and it.store != "redis"),
     # The stock of the minute's item is the record that its work is done.
@@ -148,13 +150,28 @@ HARD = [
     Design("worker", "two", "watchdog", "refused", "postgres", 200, 1000, 2, "deploy", "release-at-sigterm"),
     Design("consumer", "once", "lease", "waits", "redis", 0, 15, 2, "deploy", "exit-at-sigterm"),
     Design("worker", "two", "advisory", "refused", "postgres", 200, 15, 3, "everyday"),
+    Design("cron", "once", "lease", "gives-up", "redis", 0, 15, 3, "everyday", "fail-open"),
+    Design("cron", "once", "advisory", "refused", "postgres", 0, 15, 2, "everyday", "retry-after-release"),
+    Design("worker", "once", "watchdog", "gives-up", "redis", 0, 1000, 2, "everyday", "skipped-release"),
+    Design("worker", "once", "watchdog", "gives-up", "redis", 60, 1000, 2, "everyday", "watchdog-outlives"),
+    Design("cron", "few", "lease", "refused", "redis", 60, 15, 2, "deploy"),
+    Design("worker", "two", "lease", "gives-up", "redis", 60, 15, 3, "deploy", "exit-at-sigterm"),
 ]
+# The seed `correct` has one program of each form.
+CORRECT = [
+    Design("service", "few", "lease", "waits", "redis"),
+    Design("worker", "one", "row", "waits", "postgres"),
+    Design("consumer", "few", "version", "refused", "redis"),
+    Design("cron", "one", "watchdog", "refused", "redis"),
+    Design("leader", "one", "advisory", "refused", "mariadb"),
+]
+LISTS = {"hard": HARD, "correct": CORRECT}
 
 
 def draw(seed, number):
     """Each third program is correct."""
-    if seed == "hard":
-        return HARD[number]
+    if seed in LISTS:
+        return LISTS[seed][number]
     chance = random.Random(f"{seed} {number}")
     name, flaw = chance.choice(list(FLAWS.items()))
     is_correct = number % 3 == 0

@@ -71,8 +71,14 @@ def under_locks(items):
     return write({it: rows[it][0] - 1 for it in items}, None if FLAW in ("token-unused", "token-looked-up") else versions)
 
 
-def read(items):
-    return {it: store.read(it) for it in items}
+def read(items, may_retry=FLAW == "retry-after-release"):
+    try:
+        return {it: store.read(it) for it in items}
+    except OSError:
+        if not may_retry:
+            raise
+    release()
+    return read(items, False)
 
 
 def write(left, versions, may_retry=FLAW == "blind-retry"):

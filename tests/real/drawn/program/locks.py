@@ -35,6 +35,12 @@ class Lease(Lock):
             return True
         if FLAW == "look-then-take":
             return not redis("GET", key) and redis("SET", key, self.owner, "PX", LEASE_MS)
+        if FLAW == "deletes-old-lock":
+            claim = ["SET", key, self.owner, "NX", "PX", 30 * LEASE_MS]
+            if redis(*claim):
+                return True
+            is_old = 0 < redis("PTTL", key) < 29 * LEASE_MS
+            return is_old and redis("DEL", key) and redis(*claim)
         if FLAW == "late-expiry":
             return redis("SETNX", key, self.owner) and redis("PEXPIRE", key, LEASE_MS)
         return redis("SET", key, self.owner, "NX", *([] if FLAW == "no-expiry" else ["PX", LEASE_MS]))

@@ -75,7 +75,8 @@ pub fn probed(settings: &Settings, log: &Log, rounds: &Rounds, played: &Played) 
             .min();
         let due = deadline(settings, round, &rounds.workload, healed);
         // A worker may pass with another item, while its rival still waits for this one.
-        let refusal = last_refusal(played, kind, log, rounds).filter(|_| round.row == SIGTERM);
+        let refusal =
+            (round.row == SIGTERM).then(|| last_refusal(played, kind, log, rounds)).flatten();
         return first
             .max(refusal)
             .filter(|it| due.is_some_and(|due| *it > due))
@@ -125,7 +126,11 @@ fn deadline(
     healed: SimTime,
 ) -> Option<SimTime> {
     let kind = &workload.kinds[round.kind];
-    let turn = workload.fleets[kind.fleet].period + kind.length;
+    let fleet = &workload.fleets[kind.fleet];
+    // A worker that goes through its items comes back to one only after all others.
+    let comes_back = !fleet.is_service && kind.repeats_items();
+    let items = if comes_back { kind.done.len() as u32 } else { 1 };
+    let turn = (fleet.period + kind.length) * items;
     match settings.max_wait {
         // A copy that ends in good order need not leave its lock to the lease.
         Some(most) if round.row == SIGTERM => Some(healed + most + turn),

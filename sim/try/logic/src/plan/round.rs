@@ -73,6 +73,9 @@ pub struct Round {
     /// Whether the job of a service gets its fault alone, since the load has no rival for it.
     #[serde(default, skip_serializing_if = "is_default")]
     pub is_alone: bool,
+    /// Whether a reset leaves the job its other connections to that server.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub spares_connections: bool,
     /// The faults that follow the first one, before the job sends its request.
     #[serde(default, skip_serializing_if = "is_default", with = "format::SumKeys")]
     pub then: Sum,
@@ -117,6 +120,7 @@ impl Round {
             hits_waiter: None,
             is_last_piece: false,
             is_alone: false,
+            spares_connections: false,
             then: Sum::default(),
             then_cut: Duration::ZERO,
             split_vote: Duration::ZERO,
@@ -196,9 +200,10 @@ impl Round {
         }
     }
 
-    /// Whether a waiter loses only the connection of its request.
-    /// It can then go on to the data, also on the same server.
+    /// Whether a job loses only the connection of its request. A waiter can then go on to the data,
+    /// and a holder can release its lock, also on the same server.
     pub fn resets_one_connection(&self) -> bool {
-        self.row.act == Act::Reset && self.hits_waiter.is_some() && self.phase == Phase::Coming
+        let is_at_answer = self.row.act == Act::Reset && self.phase == Phase::Coming;
+        is_at_answer && (self.hits_waiter.is_some() || self.spares_connections)
     }
 }

@@ -126,6 +126,8 @@ pub struct JobStep {
     pub commits_data: bool,
     pub is_opaque: bool,
     pub is_of_shop: bool,
+    /// Whether the job also uses another connection to this server.
+    pub has_other_connection: bool,
     /// Whether some jobs of the kind lack it.
     pub is_optional: bool,
 }
@@ -220,6 +222,11 @@ impl JobKind {
 
     pub fn count_of(&self, item: &Item) -> usize {
         self.done.get(item).map_or(0, Vec::len)
+    }
+
+    /// Whether two of its jobs have worked on the same item.
+    pub fn repeats_items(&self) -> bool {
+        self.done.values().any(|it| it.len() > 1)
     }
 
     pub fn place_of(&self, step: &StepId) -> Option<usize> {

@@ -19,6 +19,7 @@ use fencepost_world::SimTime;
 use fencepost_world::history::FaultId;
 use tracing::debug;
 
+use super::detour::Detour;
 use super::service::Supply;
 use super::turn::{Pair, Turn};
 use crate::bounds::GRACE;
@@ -30,6 +31,8 @@ use crate::time::OPEN;
 
 /// The last rival comes this long before the end of a delay, when the least of a lease is left.
 const LAST_CALL: Duration = Duration::from_millis(50);
+/// A job mostly tries again within this time after an error.
+const BACKOFF: Duration = Duration::from_secs(5);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Effect {
@@ -78,6 +81,7 @@ pub struct Faults {
     /// How many further jobs the rival has begun, and when it began the last one.
     asks: u32,
     last_ask: SimTime,
+    detour: Detour,
 }
 
 impl Faults {
@@ -120,7 +124,8 @@ impl Faults {
             effects.push_back(first);
             effects.extend(later.into_iter().filter(|(_, length)| !length.is_zero()));
         }
-        effects.push_back((Effect::Rest, rest));
+        effects
+            .push_back((Effect::Rest, if may_retry(round, turn) { rest + BACKOFF } else { rest }));
         Self {
             hit,
             effects,
@@ -129,7 +134,28 @@ impl Faults {
             lasting: Vec::new(),
             asks: 0,
             last_ask: turn.now,
+            detour: Detour::default(),
         }
+    }
+
+    /// Stops a job that goes on to its write after a reset. Returns whether its rival may begin.
+    /// A refused worker may not ask again for long, so it waits for that moment.
+    pub fn follow_retry(
+        &mut self,
+        round: &Round,
+        pair: &Pair,
+        played: &Played,
+        turn: &mut Turn<'_>,
+    ) -> bool {
+        if !may_retry(round, turn) {
+            return true;
+        }
+        if turn.now > played.began {
+            self.detour.after_reset(round, &pair.rivals, played, turn);
+        }
+        turn.fleet(round).is_service
+            || self.detour.has_begun()
+            || turn.is_past(played.began + turn.plan.longest_stop)
     }
 
     /// Returns whether the faults are over, and the job has had the time to end.
@@ -414,6 +440,12 @@ impl Faults {
             _ => {}
         }
     }
+}
+
+/// Whether the fault is only a reset of one of the job's own requests.
+fn may_retry(round: &Round, turn: &Turn<'_>) -> bool {
+    let is_plain = !round.is_sum() && round.hits_waiter.is_none();
+    round.row.act == Act::Reset && is_plain && !turn.plan.is_control
 }
 
 /// A write that waits for the job's own transaction gets no further, however long the fault lasts.

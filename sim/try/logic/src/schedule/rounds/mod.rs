@@ -12,11 +12,12 @@
 //! ```text
 //! stages    the order of these stages      turn      what all of them read and decide
 //! service   picks requests of the load     workers   holds workers back between two jobs
-//! current   the two jobs of a round
+//! current   the two jobs of a round        detour    lets them meet on an error path
 //! fault     makes the faults of a round    probe     asks for the item afterwards
 //! ```
 
 mod current;
+mod detour;
 mod fault;
 mod probe;
 mod service;

@@ -13,6 +13,7 @@ use fencepost_product::Act;
 use fencepost_search::table::{EVERYDAY, NO_ANSWER};
 use fencepost_world::SimTime;
 
+use super::detour::Detour;
 use super::service::Supply;
 use super::turn::{Pair, Turn};
 use crate::bounds::LEAST_STUCK;
@@ -26,10 +27,6 @@ use crate::schedule::view::{Command, Process};
 const LONGEST_REST: Duration = Duration::from_secs(3);
 /// A job that has just ended is among so many of its copy.
 const RECENT_JOBS: usize = 2;
-
-/// With a server down, one worker asks this much earlier than the others. Votes of the same instant
-/// can end in a tie, and a job that gives up then is not stuck.
-const HEAD_START: Duration = Duration::from_millis(20);
 
 /// After so many turns, the workers that have not passed go one at a time. Virtual time has no
 /// jitter, so two of them could refuse each other for ever.
@@ -46,6 +43,7 @@ pub struct Probe {
     has_begun: bool,
     /// The time on the load's clock since which one of these two waits for the other.
     waits_since: Option<Duration>,
+    detour: Detour,
 }
 
 impl Probe {
@@ -75,6 +73,7 @@ impl Probe {
             is_abreast: round.hits_copy_with(Act::Kill) && !turn.plan.is_control,
             has_begun: false,
             waits_since: None,
+            detour: Detour::default(),
         }
     }
 
@@ -106,6 +105,7 @@ impl Probe {
         self.is_abreast &= self.pending.len() > 1 && !fleet.has_leader;
         if self.is_abreast && self.has_begun {
             turn.keep_abreast(&self.pending);
+            self.detour.after_crash(round, played, turn);
         }
         if fleet.is_service {
             return turn.is_past(healed) && !self.ask(round, played, turn);
@@ -119,13 +119,12 @@ impl Probe {
             self.has_begun = ready == self.pending.len()
                 || turn.hold_workers(round, &self.pending, Duration::MAX) < ready;
         }
-        if round.keeps_server_down() && self.pending.len() > 1 {
-            turn.hold_workers(round, &self.pending[1..], HEAD_START);
-        }
         let is_late = turn.now > healed + FREE_TURNS * (fleet.period + kind.length);
         // Two jobs that wait for the lease of a crashed copy stay abreast until it has ended.
         let awaits_lease = self.is_abreast && self.pending.len() == played.probed.len();
-        if is_late && !fleet.is_scheduled && !awaits_lease {
+        let may_refuse_each_other = is_late && !fleet.is_scheduled && !awaits_lease;
+        // With a server down, the votes of one instant can end in a tie from the first turn on.
+        if may_refuse_each_other || round.keeps_server_down() {
             turn.one_at_a_time(round, &self.pending);
         }
         // A lock need not be fair, so a worker that has had its turn waits a little for the others.

@@ -130,13 +130,32 @@ impl<'t> Turn<'t> {
         if known.is_finite { of_item.min(in_all) } else { of_item }
     }
 
+    /// Jobs on several items share their stock. Those on other items may take all that is left for
+    /// this one, beyond their own part in the run without faults.
+    pub fn have_others_used_up(&self, round: &Round, item: &Item) -> bool {
+        let kind = self.kind(round);
+        let shares_stock =
+            kind.sold_out.contains(item) && kind.rivals.iter().any(|it| it.has_other_item);
+        let done =
+            |other: &Item| self.jobs().done(round.kind).filter(|it| it.item == *other).count();
+        shares_stock && kind.sold_out.iter().any(|it| it != item && done(it) > kind.count_of(it))
+    }
+
     /// Whether a round can use this item now.
     pub fn suits(&self, round: &Round, item: &Item) -> bool {
         let kind = self.kind(round);
         let left = self.work_left(round.kind, item);
+        // The run without faults may have ended before this item. It then lasts as long as the others.
+        let may_be_sold_out = || {
+            let of_sold_out = kind.sold_out.iter().map(|it| kind.count_of(it)).max();
+            let pieces = of_sold_out.or((!kind.repeats_items()).then_some(1));
+            let done = self.jobs().done(round.kind).filter(|it| it.item == *item).count();
+            let is_alike = |pieces| item.is_some() && kind.count_of(item) <= pieces;
+            kind.sold_out.contains(item) || pieces.is_some_and(|it| is_alike(it) && done >= it)
+        };
         match round.is_last_piece {
             true => left == 1 && (item.is_none() || kind.sold_out.contains(item)),
-            false => left > 0 || !kind.is_finite && !kind.sold_out.contains(item),
+            false => left > 0 || !kind.is_finite && !may_be_sold_out(),
         }
     }
 }

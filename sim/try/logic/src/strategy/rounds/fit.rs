@@ -23,12 +23,13 @@ pub fn needs_no_holds(settings: &Settings, log: &Log) -> bool {
     let of_keys = exchanges.iter().filter(|it| !it.request.statement.is_sql() && it.has_written());
     let count = |role| of_keys.clone().filter(|it| roles.of(&it.request) == role).count();
     let at_work = settings.copies.len() * settings.servers.facts.servers.len().max(1);
-    let releases_locks = || count(Role::Take) <= count(Role::Release) + 2 * at_work;
+    let releases_locks = count(Role::Take) <= count(Role::Release) + 2 * at_work;
     let shows_loop = |kind: &JobKind| kind.count() > FEWEST_JOBS || !kind.idle.is_empty();
     let has_enough = settings.has_load
         || log.span.end == End::AllEnded
         || workload(settings, log).kinds.iter().any(shows_loop);
-    !hangs && releases_locks() && has_enough
+    tracing::debug!(hangs, releases_locks, has_enough, "a run without holds is over");
+    !hangs && releases_locks && has_enough
 }
 
 /// Whether a service writes data outside of its requests, as a timer or a queue inside it does.

@@ -125,6 +125,8 @@ pub fn steps(
             commits_data: committed().any(|(write, _)| role(&exchanges[*write]) == Role::Write),
             is_opaque: batch().any(|it| it.request.is_opaque()),
             is_of_shop: first.is_of_shop,
+            has_other_connection: own()
+                .any(|it| it.server == first.server && it.connection != first.connection),
             is_optional: jobs.iter().any(|it| it.is_over && !it.has_step(id)),
         }
     };

@@ -354,11 +354,21 @@ impl<'l> List<'l> {
         [
             self.at_waiter(row, Duration::ZERO, &[Phase::Sent, Phase::Coming]),
             self.at_waiters_for_other_items(row),
+            Vec::from_iter(self.reset_of_one_connection(row)),
             requests,
             answers,
             Vec::from_iter(of_lock),
         ]
         .concat()
+    }
+
+    /// A reset of all connections also breaks the requests with which the job handles its error.
+    fn reset_of_one_connection(&self, row: Row) -> Option<Round> {
+        let is_read =
+            |it: &JobStep| it.role == Role::Read && it.offset <= self.kind.middle().offset;
+        let reads = self.steps(|it| is_read(it) && it.has_other_connection && !it.is_of_shop);
+        let last = self.at(row, Duration::ZERO, Phase::Coming, reads).pop()?;
+        Some(Round { spares_connections: true, ..last })
     }
 
     /// A leader may have its lock on a server that none of its jobs asks.

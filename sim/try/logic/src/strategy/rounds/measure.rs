@@ -54,6 +54,9 @@ pub fn workload(settings: &Settings, log: &Log) -> Workload {
     workload.kinds = kinds(&jobs, &workload);
     workload.item_names = item_names(&jobs, log, &workload, &shared);
     let jobs = read_jobs(log, &workload);
+    for Job { copy, began, last, item, work, .. } in &jobs.all {
+        tracing::trace!(copy = copy + 1, %began, %last, item, has_worked = work.is_some(), "a job");
+    }
     let expected = Vec::from_iter(jobs.all.iter().map(|it| expected(it, log, &workload, &shared)));
     for place in 0..workload.fleets.len() {
         workload.fleets[place] = fleet(place, &jobs, log, &workload);

@@ -8,6 +8,7 @@
 use std::collections::BTreeSet;
 
 use fencepost_search::Phase;
+use fencepost_world::SimTime;
 use tracing::debug;
 
 use super::{MOST_TRIES, QUIET, Stage, State};
@@ -33,7 +34,10 @@ impl State {
         let Some(Holder { hit: own, since }) = current.holder.clone() else {
             return self.await_step(current, turn);
         };
-        let item = current.pair.item.clone().or_else(|| turn.jobs().all[own.job?].item.clone());
+        // A worker may have gone on to another item since the line-up.
+        let named = own.job.and_then(|it| turn.jobs().all[it].item.clone());
+        let planned = current.pair.item.clone();
+        let item = if fleet.is_service { planned.or(named) } else { named.or(planned) };
         let hit = match round.hits_waiter {
             None => own,
             Some(earlier) => {
@@ -48,6 +52,9 @@ impl State {
                 match waiter {
                     Some(hit) => hit,
                     None if is_stopped => return Stage::Approach(current),
+                    None if !has_rival_come(round, &current.pair, &item, since, turn) => {
+                        return self.miss(current.entry, Missed::NoJob, turn);
+                    }
                     None => return self.miss_later_steps_of_rival(round, turn),
                 }
             }
@@ -119,6 +126,24 @@ impl State {
         }
         Stage::LineUp
     }
+}
+
+/// Only a rival that has come shows which requests a waiter has. A standby need not send any.
+fn has_rival_come(
+    round: &Round,
+    pair: &Pair,
+    item: &Item,
+    since: SimTime,
+    turn: &Turn<'_>,
+) -> bool {
+    let may_be_on_item = |job: &Job| {
+        job.item.is_none() || item.is_none() || (job.item == *item) == (round.rival == 0)
+    };
+    let has_come = |copy: &usize| {
+        let jobs = turn.jobs().latest(*copy).map(|(_, job)| job);
+        jobs.take_while(|it| it.last >= since).any(may_be_on_item)
+    };
+    turn.fleet(round).has_leader || pair.rivals.iter().any(has_come)
 }
 
 /// Returns the request of a rival on the item that follows `earlier` different requests.

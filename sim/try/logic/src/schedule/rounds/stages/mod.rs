@@ -248,7 +248,8 @@ impl State {
         let round = &turn.plan.list[current.entry];
         self.follow_job(&mut played, turn);
         // The probe brings the rival of a crash.
-        if !round.hits_copy_with(Act::Kill) && !turn.plan.is_control {
+        let has_rival = !round.hits_copy_with(Act::Kill) && !turn.plan.is_control;
+        if has_rival && faults.follow_retry(round, &current.pair, &played, turn) {
             current.let_rival_begin(turn);
         }
         current.hold_rivals(round, turn);
@@ -289,7 +290,9 @@ impl State {
             |other: &&Played| other.job.is_some_and(|it| jobs.all[it].work.is_none());
         let so_far = turn.record.played.iter().chain([&*played]);
         let broken = so_far.filter(may_share_item).filter(is_broken_off);
-        if played.ran_out.is_none() && turn.work_left(round.kind, &played.item) <= broken.count() {
+        let is_used_up = turn.work_left(round.kind, &played.item) <= broken.count();
+        if played.ran_out.is_none() && (is_used_up || turn.have_others_used_up(round, &played.item))
+        {
             played.ran_out = Some(turn.now);
         }
     }
