@@ -156,6 +156,8 @@ HARD = [
     Design("worker", "once", "watchdog", "gives-up", "redis", 60, 1000, 2, "everyday", "watchdog-outlives"),
     Design("cron", "few", "lease", "refused", "redis", 60, 15, 2, "deploy"),
     Design("worker", "two", "lease", "gives-up", "redis", 60, 15, 3, "deploy", "exit-at-sigterm"),
+    Design("cron", "one", "lease", "refused", "redis", 3000, 1000, 2, "everyday", "fail-open"),
+    Design("service", "one", "lease", "refused", "mariadb", 60, 15, 3, "everyday", "loser-releases"),
 ]
 # The seed `correct` has one program of each form.
 CORRECT = [

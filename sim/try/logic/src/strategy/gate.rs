@@ -6,7 +6,7 @@
 //!
 //! For example, a service locks in Redis and keeps its stock in PostgreSQL.
 //! Rounds pause and kill its copies, and attempts restart its servers.
-//! No round is played if the first run has a failure or a doubt.
+//! No round is played if the first run loses data, gets stuck or has a doubt.
 
 use std::sync::Arc;
 
@@ -66,8 +66,9 @@ pub fn play_rounds(
     let has_faults = rows.iter().any(Wanted::can_have) || !Wanted::of_named(named).rows.is_empty();
     let may_show_jobs = || log.shows_data() || log.plan.reading.infers_jobs;
     let is_wanted = has_faults && may_show_jobs() || !by_name.rows.is_empty();
-    let has_passed = !first.findings.has_failed && first.findings.doubts.is_empty();
-    let survey = match is_wanted && has_passed {
+    // Copies that overlap by themselves mostly lose data too, once a round brings them together.
+    let may_get_worse = first.findings.rank() < (true, Level::GetsStuck);
+    let survey = match is_wanted && may_get_worse && first.findings.doubts.is_empty() {
         true => {
             Player::survey(runner, &log.plan, Some(log), limits.sizes.pause.unwrap_or(EVERYDAY))?
         }

@@ -237,7 +237,13 @@ fn worst_of(mut all: Vec<Answer>) -> Answer {
         Some(_) => all.iter().position(is_worst),
         None => all.iter().rposition(is_worst),
     };
-    let least = first_failure.filter(|it| Some(*it) < place).map(|it| all[it].causes.clone());
+    let least = first_failure.filter(|it| Some(*it) < place).map(|it| match rank(&all[it]) {
+        // The first run has no faults, and the worse failure does need one.
+        (_, Level::Overlaps) if it == 0 => {
+            vec!["The copies overlap even without a fault.".to_owned()]
+        }
+        _ => all[it].causes.clone(),
+    });
     let mut shown = all.swap_remove(place.unwrap_or_default());
     shown.causes.splice(0..0, least.unwrap_or_default());
     shown

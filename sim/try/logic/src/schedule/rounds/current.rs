@@ -48,11 +48,37 @@ impl Current {
     pub fn find_holder(&mut self, round: &Round, turn: &Turn<'_>) {
         let phase = if round.hits_waiter.is_some() { Phase::BeforeSending } else { round.phase };
         let is_wanted = |_, step: &StepId| *step == round.step;
-        if let Some(hit) = find_hit(self.candidates(), phase, &is_wanted, turn) {
+        let at_step = find_hit(self.candidates(), phase, &is_wanted, turn);
+        if let Some(hit) = at_step.or_else(|| self.long_job(round, turn)) {
             self.pair.victim = Some(hit.copy);
             self.pair.rivals.retain(|it| *it != hit.copy);
             self.holder = Some(Holder { hit, since: turn.now });
         }
+    }
+
+    /// A scheduled rival cannot wait until a long job has come to its step. It gets its fault as
+    /// soon as that job is in the work before the step.
+    fn long_job(&self, round: &Round, turn: &Turn<'_>) -> Option<Hit> {
+        let kind = turn.kind(round);
+        let fleet = turn.fleet(round);
+        round.hits_waiter.filter(|_| !fleet.is_service && !fleet.has_leader)?;
+        let copy = self.pair.victim?;
+        // The line-up may have used the other half of the rival's wait.
+        let steps = &kind.steps[..=kind.place_of(&round.step)?];
+        let late = steps.iter().position(|it| it.offset > turn.longest_hold(round) / 2)?;
+        let early = steps[..late].last()?;
+        let job = turn.jobs().open_job(copy)?;
+        let begins_next = turn.next.iter().any(|it| it.unsent.copy == copy && it.begins_job);
+        let is_at_work =
+            job.has_step(&early.id) && !job.is_refused && job.work.is_none() && !begins_next;
+        is_at_work.then(|| Hit {
+            copy,
+            server: early.server.clone(),
+            request: early.id.request.clone(),
+            unsent: None,
+            connection: None,
+            job: turn.jobs().current(copy),
+        })
     }
 
     pub fn let_rival_begin(&mut self, turn: &mut Turn<'_>) {

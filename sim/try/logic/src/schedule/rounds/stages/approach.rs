@@ -43,7 +43,10 @@ impl State {
             Some(earlier) => {
                 current.let_rival_begin(turn);
                 // A leader's rival asks within one period. The extra time is a safety margin.
+                let is_in_long_work =
+                    own.unsent.is_none() && !turn.is_past(since + turn.plan.longest_stop);
                 let is_stopped = current.stop_holder(turn)
+                    || is_in_long_work
                     || fleet.has_leader && !turn.is_past(since + QUIET + 2 * fleet.period);
                 let waiter = match round.rival {
                     0 => find_waiter(round, &current.pair.rivals, &item, earlier, turn),
