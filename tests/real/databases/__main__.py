@@ -301,6 +301,7 @@ def oscar():
     found = report["level"], report["verification"]["output"], report["replays"]
     assert found == ("loses-data", ["2 sold"], True), (found, report["copies"])
     assert "partner_stockrecord" in report["collision"]["read"], report["collision"]
+    assert report["collision"]["mistake"] == "no-lock", report["collision"]
 
 
 def leftovers():

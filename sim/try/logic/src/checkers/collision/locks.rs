@@ -108,7 +108,8 @@ fn noted(settings: &Settings, log: &Log) -> Vec<Held> {
 
 /// Returns the name of the lock, if a request has this role for one.
 pub fn asked(exchange: &Exchange, role: Role, roles: &Roles) -> Option<String> {
-    let request = Some(&exchange.request).filter(|it| roles.of(it) == role)?;
+    let request =
+        Some(&exchange.request).filter(|it| roles.of(it) == role && !lacks_row(exchange))?;
     // A shared lock keeps no copy from reading the same value.
     let text = request.text.to_lowercase();
     if ["_shared(", "for share", "for key share", "in share mode"]
@@ -129,6 +130,15 @@ pub fn asked(exchange: &Exchange, role: Role, roles: &Roles) -> Option<String> {
     })
 }
 
+/// A `FOR UPDATE` that matches no row has neither got a lock nor been refused.
+fn lacks_row(exchange: &Exchange) -> bool {
+    let is_empty = exchange.locks_rows()
+        && exchange.reply.is_some()
+        && exchange.has_succeeded()
+        && !exchange.is_granted();
+    is_empty && !exchange.request.text.to_lowercase().contains("skip locked")
+}
+
 /// Whether the jobs with these requests may have a lock that [`locks`] does not find.
 pub fn may_have_unseen_lock(jobs: &[&Exchange], log: &Log) -> bool {
     let is_claim = |it: &&Exchange| {
@@ -144,6 +154,6 @@ pub fn may_have_unseen_lock(jobs: &[&Exchange], log: &Log) -> bool {
     };
     log.observations.lines.has_any
         || !log.traffic.unreadable.is_empty()
-        || jobs.iter().any(is_claim)
+        || jobs.iter().filter(|it| !lacks_row(it)).any(is_claim)
         || log.traffic.exchanges.iter().any(is_refused)
 }

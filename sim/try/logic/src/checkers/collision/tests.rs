@@ -50,6 +50,8 @@ fn the_fix_fits_the_form_of_the_lock() {
     let lock = "SELECT pg_advisory_xact_lock(7) -> t";
     for (text, fix) in [
         (format!("1 {row} / 2 {row} / {RACE}"), "into one transaction"),
+        (format!("2 SELECT id FROM voucher FOR UPDATE -> none / {RACE}"), "take one lock"),
+        (format!("2 SELECT id FROM job FOR UPDATE SKIP LOCKED -> none / {RACE}"), "only if"),
         (format!("1 LOCK 7 / 2 SELECT pg_try_advisory_lock(7) -> f / {RACE}"), "only if acquire"),
         (format!("1 {joined} 1 -> 9 / 2 {joined} 2 -> 9 / 1 WRITE 8 / 2 WRITE 8"), "take one lock"),
     ] {
