@@ -176,6 +176,7 @@ pub fn races(all: &[Moment], within: Duration) -> Vec<[Moment; 2]> {
 pub fn timed_request(all: &[Moment], repeats_from: Duration) -> Option<String> {
     let late =
         || all.iter().filter(|it| it.at >= repeats_from && it.kind.phase == Phase::BeforeSending);
+    // A name can stand for several kinds, such as a renewal with and without the lock.
     let is_rare = |name: &str| late().filter(|it| it.kind.name == name).count() <= 2 * RARE;
     let mut timed = late().filter(|it| it.is_timed && !it.kind.is_of_store);
     timed.find(|it| is_rare(&it.kind.name)).map(|it| it.kind.name.clone())

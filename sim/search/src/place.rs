@@ -160,6 +160,7 @@ impl Scene<'_> {
             Act::Pause => each(at, size, &|node| Action::Pause { node }),
             Act::Kill => each(at, size, &|node| Action::Crash { node }),
             Act::PowerLoss => each(at, size, &|node| Action::PowerLoss { node }),
+            // The fault ends before the slow fsync does, so the next fsync is fast again.
             Act::SlowDisk => each(at, Some(by / 2), &|node| Action::SlowDisk { node, by }),
             Act::ClockAhead | Act::ClockBehind if self.moment.kind.phase == Phase::Start => {
                 each(Duration::ZERO, None, &step)

@@ -22,6 +22,8 @@ pub const fn has_margin(row: &Row) -> bool {
     matches!(row.sizes, Sizes::Margin(_))
 }
 
+/// Each size that the search tries first is `factor` times the one before. A large factor saves
+/// runs, but can step over a failure that only some sizes show.
 const fn margin(name: &'static str, in_words: &'static str, act: Act, factor: u32) -> Row {
     Row {
         group: Group::LongDelays,
@@ -31,10 +33,12 @@ const fn margin(name: &'static str, in_words: &'static str, act: Act, factor: u3
     }
 }
 
+/// Clock steps have several rows, so they get the largest factor.
 const fn clock(in_words: &'static str, act: Act, target: Target) -> Row {
     Row { target, ..margin("clock", in_words, act, 8) }
 }
 
+/// A longer pause or delay mostly does the harm of a shorter one, so few sizes are enough.
 pub const PAUSE: Row = margin("pause", "a process pause of", Act::Pause, 4);
 /// TCP doubles its wait after each lost packet. So these sizes meet each of its tries.
 pub const CUT: Row = margin("cut", "a network cut of", Act::Cut, 2);
@@ -75,6 +79,7 @@ const fn of_master(name: &'static str, in_words: &'static str, act: Act) -> Row 
 pub const MASTER_DIES: Row = of_master("master-dies", "the master's death", Act::PowerLoss);
 
 /// The others have replaced a master after this time, and clients have worked with both.
+/// The 13 s cover an election of 3 s, and 10 s for the clients.
 pub(crate) const REPLACED: Length = Length { percent_of_failover: 150, ..Length::millis(13_000) };
 /// A new leader gives each session its whole time-out again. Then a rival does its work.
 const SESSIONS_ENDED: Length = Length { percent_of_lease: 100, percent_of_turn: 100, ..REPLACED };
@@ -226,6 +231,7 @@ pub const ROWS: &[Row] = &[
     },
     OUTAGE,
     // A client that doubles its waits comes back late from some lengths.
+    // The longest outage is more than twice the shortest, so one of its waits begins in between.
     Row {
         sizes: Sizes::Between(
             Length::of_lease(150),

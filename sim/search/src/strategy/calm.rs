@@ -92,6 +92,7 @@ fn add_seldom_clients<'s>(
     }
     // A server also ends the idle session of a client that has no lock.
     let least = facts.longest_silence;
+    // The rests differ by more than a hold, so a client can come back at any part of one.
     let most = least + 2 * conditions.alone(0).work;
     let ends_idle = facts.has_sessions && !facts.has(Need::Renewal) && !least.is_zero();
     // A run lasts for two of the longest rests, so that each client comes back.

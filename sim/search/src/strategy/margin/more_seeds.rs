@@ -51,8 +51,10 @@ impl Search<'_> {
             // Most seeds try a tenth below the margin, where a failure is most likely.
             // Every third seed goes up to a third further down, to find a far smaller one.
             let further = |it| if seed % 3 == 2 { part(it / 3, seed) } else { Duration::ZERO };
+            // Three times the size of a near miss reaches beyond TCP's next try.
             let near = self.leads.first().map(|it| it.size + part(2 * it.size, seed));
             let Some(size) = margin.map(|it| it * 9 / 10 - further(it)).or(near) else { return };
+            // Few seeds have the right holder, so one budget is too little. Three is a rough number.
             if self.found.tally.events > budget_from + 3 * ENOUGH_EVENTS {
                 return;
             }
@@ -60,6 +62,7 @@ impl Search<'_> {
             let Some(base) = base else { return };
             let mut spots = self.field.spots(row, [&base]);
             let has_failed = |kind: &Kind| self.leads.iter().any(|lead| lead.kind == *kind);
+            // A fifth of the other spots is a sample that leaves most of the budget for more seeds.
             spots
                 .retain(|it| it.number % 5 == 0 && margin.is_some() || has_failed(&it.moment.kind));
             self.try_size(row, &spots, size.min(self.found.tried_up_to));

@@ -13,7 +13,7 @@ use std::time::Duration;
 use fencepost_protocols::Request;
 use fencepost_world::SimTime;
 
-use super::traffic::{Exchange, Traffic};
+use super::traffic::{Call, Exchange, Traffic};
 use crate::plan::{Item, Role, StepId, Workload};
 
 /// A copy that sends its next request within this time has not rested.
@@ -211,10 +211,7 @@ impl Jobs {
         // A service may commit or release just after its answer.
         for place in self.of_copies.values().filter_map(|it| it.last()) {
             let job = &mut self.all[*place];
-            let ended = job
-                .call
-                .map(|it| &traffic.calls[it])
-                .and_then(|it| it.answer.map(|(_, at)| at).or(it.broken));
+            let ended = job.call.map(|it| &traffic.calls[it]).and_then(Call::ended);
             job.is_over |= ended.is_some_and(|at| now > at.max(job.last) + AT_ONCE);
         }
     }

@@ -102,3 +102,17 @@ pub struct Call {
     /// A hash of the request.
     pub fingerprint: u64,
 }
+
+impl Call {
+    /// Returns when it has got its answer, or lost its connection.
+    pub(crate) fn ended(&self) -> Option<SimTime> {
+        self.answer.map(|(_, at)| at).or(self.broken)
+    }
+
+    /// Whether the copy was serving this call when it sent a request. The last instant counts too.
+    pub(crate) fn spans(&self, step: &Exchange) -> bool {
+        self.copy == step.copy
+            && self.at <= step.sent
+            && self.ended().is_none_or(|it| it >= step.sent)
+    }
+}

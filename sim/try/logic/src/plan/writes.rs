@@ -143,7 +143,9 @@ impl Orders {
     /// A fault may also cost the last one of a rare write, such as a mail for each item.
     /// Then more than a refused request for the lock has to go on.
     pub fn have_gone_on(&self, since: SimTime) -> bool {
-        let lost = usize::from(self.writes.values().filter(|it| it.last >= since).count() > 2);
+        // A refused job can still send two writes: one to take the lock, and one to free it.
+        let does_work = self.writes.values().filter(|it| it.last >= since).count() > 2;
+        let lost = usize::from(does_work);
         self.writes.values().all(|it| it.left <= lost || it.last >= since)
     }
 }

@@ -143,11 +143,7 @@ pub fn of_job<'l>(job: &Job, settings: &Settings, log: &'l Log) -> Option<(&'l E
 
 /// Names the copy of a request, and the request of the load that it has served then.
 pub fn side(exchange: &Exchange, log: &Log) -> String {
-    let open = log.traffic.calls.iter().filter(|call| {
-        let ended = call.answer.map(|(_, at)| at).or(call.broken);
-        let is_open = call.at <= exchange.sent && ended.is_none_or(|it| it >= exchange.sent);
-        call.copy == exchange.copy && is_open
-    });
+    let open = log.traffic.calls.iter().filter(|call| call.spans(exchange));
     let names = Vec::from_iter(open.map(|it| &it.name));
     // A copy with several threads may serve other requests meanwhile.
     match names.last().filter(|last| names.iter().all(|it| it == *last)) {

@@ -178,10 +178,9 @@ fn with_refused<'l>(writes: Vec<(usize, &'l Exchange)>, log: &Log) -> Vec<(usize
 
 /// Returns when the oldest request of the load began that a copy was serving at this step.
 pub fn call_began(step: &Exchange, log: &Log) -> Option<SimTime> {
-    let earlier = log.traffic.calls.iter().filter(|it| it.copy == step.copy && it.at <= step.sent);
-    let open = earlier
-        .filter(|it| it.answer.map(|(_, at)| at).or(it.broken).is_none_or(|it| it > step.sent));
-    open.map(|it| it.at).min()
+    let open = log.traffic.calls.iter().filter(|it| it.spans(step));
+    // The next call can begin in the instant in which one ends.
+    open.filter(|it| it.ended() != Some(step.sent)).map(|it| it.at).min()
 }
 
 /// Returns all pairs in the order of their ends.
@@ -192,23 +191,27 @@ pub fn pairs(log: &Log) -> Vec<Pair<'_>> {
     for (write, commit) in with_refused(committed(log), log) {
         for second in updates(log, &keys, write, commit) {
             let earlier = by_place.entry(&second.access.place).or_default();
-            let since_snapshot = earlier.iter().rev().take_while(|it| {
-                it.committed() >= second.snapshot.map_or(done(second.read), |it| it.sent)
-            });
-            let rivals = since_snapshot.filter(|it| {
-                it.copy() != second.copy()
-                    && (it.access.is_insert || may_be_same_rows(it.access, second.access))
-            });
-            let missed = rivals
-                .clone()
-                .find(|it| it.has_same_read(&second))
-                .or_else(|| rivals.filter(|it| second.undoes(it)).max_by_key(|it| !it.is_blind()))
-                .filter(|_| !second.is_blind());
-            all.extend(missed.map(|first| Pair { first: *first, second }));
+            all.extend(missed_by(&second, earlier).map(|first| Pair { first, second }));
             earlier.push(second);
         }
     }
     all
+}
+
+/// Returns a rival's update that this one has not seen. A write without a read has missed none.
+fn missed_by<'l>(second: &Update<'l>, earlier: &[Update<'l>]) -> Option<Update<'l>> {
+    if second.is_blind() {
+        return None;
+    }
+    let seen_until = second.snapshot.map_or(done(second.read), |it| it.sent);
+    let unseen = earlier.iter().rev().take_while(|it| it.committed() >= seen_until);
+    let rivals = unseen.filter(|it| {
+        it.copy() != second.copy()
+            && (it.access.is_insert || may_be_same_rows(it.access, second.access))
+    });
+    let with_same_read = rivals.clone().find(|it| it.has_same_read(second));
+    let undone = || rivals.filter(|it| second.undoes(it)).max_by_key(|it| !it.is_blind());
+    with_same_read.or_else(undone).copied()
 }
 
 /// Returns the reads on which a write may rest: the last one of each statement.

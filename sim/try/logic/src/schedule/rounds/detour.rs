@@ -15,10 +15,17 @@ use super::turn::{Next, Turn};
 use crate::log::{Job, Played};
 use crate::plan::{Role, Round};
 
+/// A job on an error path.
+#[derive(Clone, Copy)]
+struct Stray {
+    copy: usize,
+    /// The id of the request before which it waits.
+    request: u64,
+}
+
 #[derive(Default)]
 pub struct Detour {
-    /// The copy whose job is on the error path, and the id of the request before which it waits.
-    stray: Option<(usize, u64)>,
+    stray: Option<Stray>,
     /// The id of the request before which its rival waits.
     rival: Option<u64>,
     has_asked: bool,
@@ -83,9 +90,9 @@ impl Detour {
             turn.next.iter().find(is_found).map(|it| it.unsent)
         };
         if self.stray.is_none() {
-            self.stray = find(is_stray).map(|it| (it.copy, it.id));
+            self.stray = find(is_stray).map(|it| Stray { copy: it.copy, request: it.id });
         }
-        let Some((copy, id)) = self.stray else { return false };
+        let Some(Stray { copy, request }) = self.stray else { return false };
         let middle = turn.kind(round).middle().id.shape;
         let in_middle = |is_own: bool| {
             find(&|it, _| it.step.shape == middle && (it.unsent.copy == copy) == is_own)
@@ -97,7 +104,7 @@ impl Detour {
             self.rival = Some(rival.id);
         }
         let have_both_read = self.rival.is_some() && in_middle(true).is_some();
-        let held = turn.view.unsent.iter().find(|it| it.id == self.rival.unwrap_or(id));
+        let held = turn.view.unsent.iter().find(|it| it.id == self.rival.unwrap_or(request));
         let waits =
             !have_both_read && held.is_some_and(|it| turn.hold_copy(it, turn.plan.longest_stop));
         if !waits {

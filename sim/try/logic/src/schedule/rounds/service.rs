@@ -225,7 +225,7 @@ impl<'t> Turn<'t> {
         for (place, request) in self.requests().filter(|(_, it)| !it.is_returned) {
             let Some(call) = request.call.map(|it| &self.view.traffic.calls[it]) else { continue };
             let Some(job) = self.job_of(request) else { continue };
-            let answered = call.answer.map(|(_, at)| at).or(call.broken);
+            let answered = call.ended();
             let last = job.last;
             let is_refusal = answered.is_some()
                 && call.answer.is_none_or(|(status, _)| status >= REFUSED)

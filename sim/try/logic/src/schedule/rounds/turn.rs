@@ -117,16 +117,18 @@ impl<'t> Turn<'t> {
         }
     }
 
+    fn jobs_done_on(&self, kind: usize, item: &Item) -> usize {
+        self.jobs().done(kind).filter(|it| it.item == *item).count()
+    }
+
     /// Returns how many more jobs of a kind work on an item in the run without faults.
     pub fn work_left(&self, kind: usize, item: &Item) -> usize {
         let known = &self.plan.workload.kinds[kind];
-        let done = self.jobs().done(kind);
-        let in_all = known.count().saturating_sub(done.clone().count());
+        let in_all = known.count().saturating_sub(self.jobs().done(kind).count());
         if item.is_none() {
             return in_all;
         }
-        let of_item =
-            known.count_of(item).saturating_sub(done.filter(|it| it.item == *item).count());
+        let of_item = known.count_of(item).saturating_sub(self.jobs_done_on(kind, item));
         if known.is_finite { of_item.min(in_all) } else { of_item }
     }
 
@@ -136,9 +138,9 @@ impl<'t> Turn<'t> {
         let kind = self.kind(round);
         let shares_stock =
             kind.sold_out.contains(item) && kind.rivals.iter().any(|it| it.has_other_item);
-        let done =
-            |other: &Item| self.jobs().done(round.kind).filter(|it| it.item == *other).count();
-        shares_stock && kind.sold_out.iter().any(|it| it != item && done(it) > kind.count_of(it))
+        let has_taken_more =
+            |other: &Item| self.jobs_done_on(round.kind, other) > kind.count_of(other);
+        shares_stock && kind.sold_out.iter().any(|it| it != item && has_taken_more(it))
     }
 
     /// Whether a round can use this item now.
@@ -149,7 +151,7 @@ impl<'t> Turn<'t> {
         let may_be_sold_out = || {
             let of_sold_out = kind.sold_out.iter().map(|it| kind.count_of(it)).max();
             let pieces = of_sold_out.or((!kind.repeats_items()).then_some(1));
-            let done = self.jobs().done(round.kind).filter(|it| it.item == *item).count();
+            let done = self.jobs_done_on(round.kind, item);
             let is_alike = |pieces| item.is_some() && kind.count_of(item) <= pieces;
             kind.sold_out.contains(item) || pieces.is_some_and(|it| is_alike(it) && done >= it)
         };

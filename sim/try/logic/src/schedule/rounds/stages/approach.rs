@@ -42,9 +42,9 @@ impl State {
             None => own,
             Some(earlier) => {
                 current.let_rival_begin(turn);
-                // A leader's rival asks within one period. The extra time is a safety margin.
                 let is_in_long_work =
                     own.unsent.is_none() && !turn.is_past(since + turn.plan.longest_stop);
+                // A leader's rival asks within one period. The extra time is a safety margin.
                 let is_stopped = current.stop_holder(turn)
                     || is_in_long_work
                     || fleet.has_leader && !turn.is_past(since + QUIET + 2 * fleet.period);
@@ -55,7 +55,7 @@ impl State {
                 match waiter {
                     Some(hit) => hit,
                     None if is_stopped => return Stage::Approach(current),
-                    None if !has_rival_come(round, &current.pair, &item, since, turn) => {
+                    None if !has_seen_waiter(round, &current.pair, &item, since, turn) => {
                         return self.miss(current.entry, Missed::NoJob, turn);
                     }
                     None => return self.miss_later_steps_of_rival(round, turn),
@@ -132,7 +132,7 @@ impl State {
 }
 
 /// Only a rival that has come shows which requests a waiter has. A standby need not send any.
-fn has_rival_come(
+fn has_seen_waiter(
     round: &Round,
     pair: &Pair,
     item: &Item,
