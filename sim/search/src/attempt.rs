@@ -177,7 +177,8 @@ pub struct Attempt<'a> {
 }
 
 impl Attempt<'_> {
-    /// Runs the faults with each arrival of the rivals that can make a difference.
+    /// Runs the faults with each arrival of the rivals that can make a difference. `None` if the
+    /// attempt is over.
     pub fn with_each_rival(&mut self, placed: &Placed) -> Option<()> {
         let waiting = self.with_waiting_rival(placed);
         let conduct = self.run_with(&waiting, Wait::Measured)?;
@@ -196,11 +197,17 @@ impl Attempt<'_> {
         }
 
         let lead = self.rival_lead();
-        let is_news = |at: Duration| at.abs_diff(waiting.experiment.workload.rivals_come) > lead;
+        let first_rival_at = waiting.experiment.workload.rivals_come;
+        let is_new_arrival = |at: Duration| at.abs_diff(first_rival_at) > lead;
         // The lock is most likely free at the last moment at which a rival can do harm.
-        let arrives = conduct.write.as_ref().filter(|_| !facts.is_role).map(|it| it.arrived);
-        let last = arrives.or(conduct.left).map(|at| at.saturating_sub(lead));
-        if let Some(at) = last.filter(|at| is_news(*at) || base.workload().work < lead) {
+        let harm_ends_at = match &conduct.write {
+            Some(write) if !facts.is_role => Some(write.arrived),
+            _ => conduct.left_at,
+        };
+        let last_rival_at = harm_ends_at.map(|at| at.saturating_sub(lead));
+        if let Some(at) = last_rival_at
+            && (is_new_arrival(at) || base.workload().work < lead)
+        {
             self.with_last_rival(placed, at)?;
         }
         if let Some(back) = placed.back {
@@ -215,7 +222,7 @@ impl Attempt<'_> {
         }
         // A holder may take a lost lock again as soon as the fault is over.
         let at = placed.over.saturating_sub(lead);
-        if is_news(at) && last.is_none_or(|last| at + lead < last) {
+        if is_new_arrival(at) && last_rival_at.is_none_or(|last_at| at + lead < last_at) {
             self.run(&arriving(placed, at))?;
         }
         self.with_rival_after_late_grant(placed)
@@ -356,9 +363,9 @@ impl Attempt<'_> {
             is_for_good && fault.action.nodes() == [base.client.as_str()]
         };
         let is_dead = placed.experiment.faults.iter().any(ends_client);
-        let expires = facts.lease.filter(|_| is_dead).unwrap_or_default();
-        let free = placed.over.max(placed.begins + expires);
-        arriving(placed, (placed.begins + INSTANT).max(free.saturating_sub(facts.longest_wait)))
+        let lease_left = facts.lease.filter(|_| is_dead).unwrap_or_default();
+        let free_at = placed.over.max(placed.begins + lease_left);
+        arriving(placed, (placed.begins + INSTANT).max(free_at.saturating_sub(facts.longest_wait)))
     }
 
     fn run(&mut self, placed: &Placed) -> Option<Conduct> {
@@ -377,22 +384,42 @@ impl Attempt<'_> {
             shown.blocked = Duration::ZERO;
             shown.stays_blocked = false;
         }
+        // Only the run of `with_waiting_rival` has a rival that is placed to wait out the fault.
+        // Busy clients keep their own times.
         if wait == Wait::Ignored || !self.spot.base.is_alone() {
             shown.blocked = Duration::ZERO;
         }
         let is_overlap = shown.shows(Goal::TwoHolders) && !shown.shows(Goal::LostData);
         self.runs.push(shown);
-        if let Some(experiment) =
-            conduct.with_shorter_work.clone().filter(|_| is_overlap && self.wanted.lost_data)
+        if is_overlap
+            && self.wanted.lost_data
+            && let Some(shorter) = &conduct.with_shorter_work
         {
-            let (shown, _) = self.once(&Placed { experiment, ..placed.clone() })?;
-            self.runs.extend(shown.shows(Goal::LostData).then_some(shown));
+            self.run_shorter_work(placed, shorter.clone())?;
         }
-        if let Some(experiment) = conduct.with_slowest_write.clone() {
-            let (shown, _) = self.once(&Placed { experiment, ..placed.clone() })?;
-            self.runs.extend((!shown.kinds.is_empty() && !shown.stays_blocked).then_some(shown));
+        if let Some(slower) = &conduct.with_slowest_write {
+            self.run_slowest_write(placed, slower.clone())?;
         }
         self.goes_on().then_some(conduct)
+    }
+
+    /// Keeps this variation only if it loses data. The run before it has shown the overlap already.
+    fn run_shorter_work(&mut self, placed: &Placed, experiment: Experiment) -> Option<()> {
+        let (shown, _) = self.once(&Placed { experiment, ..placed.clone() })?;
+        if shown.shows(Goal::LostData) {
+            self.runs.push(shown);
+        }
+        Some(())
+    }
+
+    /// Keeps this variation if it has any violation, since the run before it may have none. A run
+    /// that stays blocked is left out: `confirm_stuck` has not checked it.
+    fn run_slowest_write(&mut self, placed: &Placed, experiment: Experiment) -> Option<()> {
+        let (shown, _) = self.once(&Placed { experiment, ..placed.clone() })?;
+        if !shown.kinds.is_empty() && !shown.stays_blocked {
+            self.runs.push(shown);
+        }
+        Some(())
     }
 
     /// Whether a wanted goal is still open. An attempt without such goals makes all its runs.
@@ -415,6 +442,7 @@ impl Attempt<'_> {
         self.wanted.above < Level::GetsStuck && !is_known && can_wait
     }
 
+    /// Repeats a run that stays blocked, to see whether the lock is stuck. Returns the last run.
     fn confirm_stuck(&mut self, placed: &Placed, mut shown: Shown) -> Option<Shown> {
         let mut again = placed.clone();
         if again.experiment.workload.idle.is_none() && self.spot.facts.has_sessions {
@@ -440,6 +468,8 @@ impl Attempt<'_> {
         2 * facts.every + if self.seeks_stuck() { usual.max(facts.stuck_after) } else { usual }
     }
 
+    /// Makes one run, or takes it from the memory. A replay confirms a wanted result of a run that
+    /// is not exact. `None` if a run has no verdict.
     fn once(&mut self, placed: &Placed) -> Option<(Shown, Conduct)> {
         let Self { subject, spot, .. } = *self;
         let base = spot.base;
@@ -498,6 +528,7 @@ fn observe(
     Ok((observed, ran))
 }
 
+/// Returns the same run with rivals that come at this time, but not before the first client.
 fn arriving(placed: &Placed, at: Duration) -> Placed {
     let mut placed = placed.clone();
     placed.experiment.workload.rivals_come = at.max(placed.experiment.workload.opens);

@@ -232,20 +232,14 @@ impl Conditions<'_> {
         let mut races = Vec::new();
         let mut choose = |pair: u64, side: Side| {
             let is_alone = side == Side::Alone;
-            let mut all = Vec::new();
-            let seeds = if pair < CHOSEN_PAIRS { seeds_each as usize } else { 1 };
-            for seed in (pair * seeds_each..).take(seeds) {
-                let workload = if is_alone { self.alone(seed) } else { self.busy(pair, seed) };
-                // The last client has waited longest. The first one is the holder of the other
-                // pairs.
-                let place =
-                    if is_alone || pair == 1 { 0 } else { usize::from(workload.clients) - 1 };
-                all.push(self.watch(workload, place, tally)?);
-            }
+            let seed_count = if pair < CHOSEN_PAIRS { seeds_each as usize } else { 1 };
+            let seeds = (pair * seeds_each..).take(seed_count);
+            let mut all = self.candidates(pair, &side, seeds, tally)?;
             let known = if is_alone { &mut known_alone } else { &mut known_busy };
             let new_features = |base: &Base| base.features.difference(known).count();
-            let best = (0..all.len()).min_by_key(|place| Reverse(new_features(&all[*place])))?;
-            let best = all.remove(if pair == 0 && is_alone { 0 } else { best });
+            let most_different =
+                (0..all.len()).min_by_key(|place| Reverse(new_features(&all[*place])))?;
+            let best = all.remove(if pair == 0 && is_alone { 0 } else { most_different });
             known.extend(best.features.iter().cloned());
             if pair == 0 && seeds_each > 1 {
                 let own = best.races.iter().take(MORE_MOMENTS);
@@ -258,6 +252,25 @@ impl Conditions<'_> {
             .map(|pair| Some([choose(pair, Side::Alone)?, choose(pair, Side::Busy)?]))
             .collect::<Option<_>>()?;
         Some((pairs, races))
+    }
+
+    /// Returns one side of a pair under each seed. `None` if a run has no verdict.
+    fn candidates(
+        &self,
+        pair: u64,
+        side: &Side,
+        seeds: impl Iterator<Item = u64>,
+        tally: &mut Tally,
+    ) -> Option<Vec<Base>> {
+        let is_alone = *side == Side::Alone;
+        let mut all = Vec::new();
+        for seed in seeds {
+            let workload = if is_alone { self.alone(seed) } else { self.busy(pair, seed) };
+            // The last client has waited longest. The first one is the holder of the other pairs.
+            let place = if is_alone || pair == 1 { 0 } else { usize::from(workload.clients) - 1 };
+            all.push(self.watch(workload, place, tally)?);
+        }
+        Some(all)
     }
 
     /// Returns the run in which two messages arrive in the other order, with only the moment before
@@ -281,7 +294,10 @@ impl Conditions<'_> {
         let workload = *base.workload();
         let work =
             base.first_renewal()?.at.saturating_sub(base.works_from).checked_sub(JUST_BEFORE)?;
-        (work < workload.work).then(|| self.watch(Workload { work, ..workload }, 0, tally))?
+        if work >= workload.work {
+            return None;
+        }
+        self.watch(Workload { work, ..workload }, 0, tally)
     }
 
     /// Returns runs in which a client has waited for so long that its next renewal is due at its
@@ -309,14 +325,12 @@ impl Conditions<'_> {
                 let base = self
                     .after_wait(alone, workload, wait, tally)
                     .filter(|it| it.calm.kinds.is_empty())?;
-                let due = step(&base)?;
+                let due_at = step(&base)?;
                 let renewals = base.timed.iter().filter(|it| it.kind.name == renewal.kind.name);
                 // A client that renews with each request has sent none.
-                let near = renewals.map(|it| it.at).min_by_key(|at| at.abs_diff(due))?;
-                let miss = near.abs_diff(due);
-                wait = (wait + near)
-                    .checked_sub(due)
-                    .unwrap_or_else(|| wait + near + period - due.min(wait + near + period));
+                let renewed_at = renewals.map(|it| it.at).min_by_key(|at| at.abs_diff(due_at))?;
+                let miss = renewed_at.abs_diff(due_at);
+                wait = corrected_wait(wait, renewed_at, due_at, period);
                 if best.as_ref().is_none_or(|(least_miss, _)| miss < *least_miss) {
                     best = Some((miss, base));
                 }
@@ -469,6 +483,18 @@ impl Conditions<'_> {
 /// Returns bounds for [`Workload::idle`] that have the same ratio as [`AT_ONCE`].
 fn idle_up_to(most: Duration) -> (Duration, Duration) {
     (most / 10, most)
+}
+
+/// Returns the wait that moves a step from `due_at` to a renewal. It aims at the next renewal if
+/// the wait would be negative.
+fn corrected_wait(
+    wait: Duration,
+    renewed_at: Duration,
+    due_at: Duration,
+    period: Duration,
+) -> Duration {
+    let aim_at = if wait + renewed_at >= due_at { renewed_at } else { renewed_at + period };
+    (wait + aim_at).saturating_sub(due_at)
 }
 
 fn just_after_grant(base: &Base) -> Option<Duration> {

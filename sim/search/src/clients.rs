@@ -27,7 +27,7 @@ pub struct Client {
     /// The numbers of its holds that have not ended.
     holds: Vec<u32>,
     /// How often it has begun to give the lock back, and how often it has finished that.
-    pub left: u32,
+    pub holds_ended: u32,
     pub finished: u32,
 }
 
@@ -69,10 +69,11 @@ impl Clients {
     pub fn follow(&mut self, history: &History, record: &Record) -> Option<Step> {
         let may_be_step =
             matches!(record.event, Event::Noted(_) | Event::Crashed | Event::PowerLost);
-        if may_be_step { self.take(history, record) } else { None }
+        if may_be_step { self.update(history, record) } else { None }
     }
 
-    fn take(&mut self, history: &History, record: &Record) -> Option<Step> {
+    /// Applies a note or a crash to its client. `None` if the record is no [`Step`] of a client.
+    fn update(&mut self, history: &History, record: &Record) -> Option<Step> {
         let client = self.0.iter_mut().find(|it| it.node == record.node)?;
         let (state, step) = match history.note_of(record) {
             None => {
@@ -107,14 +108,15 @@ impl Clients {
 
 impl Client {
     const fn new(node: NodeId) -> Self {
-        Self { node, state: State::Idle, holds: Vec::new(), left: 0, finished: 0 }
+        Self { node, state: State::Idle, holds: Vec::new(), holds_ended: 0, finished: 0 }
     }
 
+    /// Ends some holds. Returns a step only if the client's last hold is among them.
     fn leave(&mut self, ends: impl Fn(u32) -> bool) -> Option<Step> {
         let held = !self.holds.is_empty();
         self.holds.retain(|hold| !ends(*hold));
         let has_left = held && self.holds.is_empty();
-        self.left += u32::from(has_left);
+        self.holds_ended += u32::from(has_left);
         has_left.then_some(Step::Left)
     }
 }

@@ -37,7 +37,7 @@ pub struct Conduct {
     pub races_session: bool,
     pub straggler: Option<Straggler>,
     /// When its hold ended.
-    pub left: Option<Duration>,
+    pub left_at: Option<Duration>,
     /// If it has stopped without a write, the same run with work that ends just before that.
     pub with_shorter_work: Option<Experiment>,
     /// The time from the grant of a rival until its own, if that rival came after the fault and has
@@ -62,6 +62,7 @@ pub struct Straggler {
 }
 
 impl Spot<'_> {
+    /// Reads what the client did in its first hold that has not ended before the faults.
     /// `before_faults` repeats the run until its faults begin, with all its messages.
     pub fn conduct(
         &self,
@@ -69,48 +70,67 @@ impl Spot<'_> {
         history: &History,
         before_faults: &dyn Fn() -> Option<History>,
     ) -> Conduct {
-        let base = self.base;
-        let is_role = self.facts.is_role;
-        let all = holds(history);
-        let own = all
-            .iter()
-            .position(|it| history.name(it.node) == base.client && time(it.until) >= placed.begins);
-        let hold = own.map(|place| &all[place]);
-        let left = hold.filter(|it| it.ended_by != HoldEnd::Open).map(|it| time(it.until));
-        let from = hold.map(|it| time(it.from)).unwrap_or_default().max(placed.begins);
-        let all_writes = self.writes(history);
-        let next = own.and_then(|own| all.get(own + 1)).map(|it| time(it.from));
-        let with_slowest_write = left.zip(next).and_then(|(left, next)| {
-            let is_racing = |at: Duration| left < at && (at..at + base.lead).contains(&next);
-            let Write { sent, store, .. } = all_writes.iter().find(|it| is_racing(it.arrived))?;
+        let all_holds = holds(history);
+        let own_index = all_holds.iter().position(|it| {
+            history.name(it.node) == self.base.client && time(it.until) >= placed.begins
+        });
+        let own_hold = own_index.map(|index| &all_holds[index]);
+        let next_hold = own_index.and_then(|index| all_holds.get(index + 1));
+        let holds_up_to_own = &all_holds[..own_index.map_or(0, |index| index + 1)];
+        let granted_at = own_hold.map(|it| time(it.from)).unwrap_or_default();
+        let left_at = own_hold.filter(|it| it.ended_by != HoldEnd::Open).map(|it| time(it.until));
+
+        let writes = self.writes(history);
+        let with_slowest_write = self.racing_write(&writes, left_at, next_hold).and_then(|write| {
             // The slowest message may be a heartbeat or a poll.
             let whole = if history.lacks_messages() { Some(before_faults()?) } else { None };
-            self.slowed(placed, whole.as_ref().unwrap_or(history), *sent, store)
+            self.slowed(placed, whole.as_ref().unwrap_or(history), write.sent, &write.store)
         });
-        let mut writes = all_writes.into_iter().filter(|Write { sent, .. }| {
-            *sent >= from && left.is_none_or(|left| *sent <= left + base.lead)
-        });
-        // The last write of a leader before it stops is the latest one.
-        let write = if is_role && left.is_some() { writes.next_back() } else { writes.next() };
-        let has_stopped = left.is_some() && write.is_none() && !is_role;
-        let with_shorter_work = own
-            .filter(|_| has_stopped)
-            .and_then(|own| self.shortened(placed, history, &all[..=own]));
-        let rival_is_early_by = own.and_then(|own| rival_is_early_by(placed, &all[..=own]));
-        let was_unrivalled = hold
-            .is_some_and(|own| all.iter().all(|it| it.node == own.node || it.from >= own.until));
-        let races_session =
-            placed.back.is_some() && from > placed.begins && session_expires_after(history, from);
+        let write = self.write_of_hold(writes, granted_at.max(placed.begins), left_at);
+        let has_stopped = left_at.is_some() && write.is_none() && !self.facts.is_role;
+        let with_shorter_work =
+            if has_stopped { self.shortened(placed, history, holds_up_to_own) } else { None };
+
+        let is_granted_after_outage = placed.back.is_some() && granted_at > placed.begins;
         Conduct {
-            races_session,
+            races_session: is_granted_after_outage && session_expires_after(history, granted_at),
             straggler: self.straggler(placed, history),
             write,
             with_slowest_write,
-            was_unrivalled,
-            left,
+            was_unrivalled: own_hold.is_some_and(|own| is_unrivalled(own, &all_holds)),
+            left_at,
             with_shorter_work,
-            rival_is_early_by,
+            rival_is_early_by: rival_is_early_by(placed, holds_up_to_own),
         }
+    }
+
+    /// Returns the first write that has arrived after the client's hold and just before the next.
+    fn racing_write<'w>(
+        &self,
+        writes: &'w [Write],
+        left_at: Option<Duration>,
+        next_hold: Option<&Hold>,
+    ) -> Option<&'w Write> {
+        let left_at = left_at?;
+        let next_grant_at = time(next_hold?.from);
+        let is_racing =
+            |at: Duration| left_at < at && (at..at + self.base.lead).contains(&next_grant_at);
+        writes.iter().find(|it| is_racing(it.arrived))
+    }
+
+    /// Returns the write that the next run aims at. `None` if none of them was sent between
+    /// `earliest_at` and one lead after the hold.
+    fn write_of_hold(
+        &self,
+        writes: Vec<Write>,
+        earliest_at: Duration,
+        left_at: Option<Duration>,
+    ) -> Option<Write> {
+        let mut in_hold = writes.into_iter().filter(|write| {
+            write.sent >= earliest_at && left_at.is_none_or(|at| write.sent <= at + self.base.lead)
+        });
+        // The last write of a leader before it stops is the latest one.
+        if self.facts.is_role && left_at.is_some() { in_hold.next_back() } else { in_hold.next() }
     }
 
     /// Returns all writes of the client that have arrived.
@@ -131,19 +151,23 @@ impl Spot<'_> {
         all
     }
 
+    /// Returns the last message that the client's first release since the faults has overtaken.
+    /// Only messages from before the end of the faults count.
     fn straggler(&self, placed: &Placed, history: &History) -> Option<Straggler> {
-        let (id, done, _) = history.notes().find(|(_, record, note)| {
+        let (release_id, release, _) = history.notes().find(|(_, record, note)| {
             matches!(note, Note::Released { .. })
                 && time(record.at) > placed.begins
                 && history.name(record.node) == self.base.client
         })?;
         let is_old = |it: &Envelope| {
-            it.from == done.node && it.sent < id && time(history.sent_at(it)) < placed.over
+            it.from == release.node
+                && it.sent < release_id
+                && time(history.sent_at(it)) < placed.over
         };
-        let mut later = history.records()[id.0 as usize..].iter();
+        let mut later = history.records()[release_id.0 as usize..].iter();
         let last = later
-            .rfind(|it| matches!(it.event, Event::Delivered(it) if is_old(history.message(it))))?;
-        Some(Straggler { released: time(done.at), arrived: time(last.at) })
+            .rfind(|it| matches!(it.event, Event::Delivered(id) if is_old(history.message(id))))?;
+        Some(Straggler { released: time(release.at), arrived: time(last.at) })
     }
 
     /// See [`Conduct::with_slowest_write`].
@@ -202,6 +226,11 @@ impl Spot<'_> {
         }
         Some(shorter)
     }
+}
+
+/// See [`Conduct::was_unrivalled`].
+fn is_unrivalled(own: &Hold, holds: &[Hold]) -> bool {
+    holds.iter().all(|it| it.node == own.node || it.from >= own.until)
 }
 
 /// See [`Conduct::rival_is_early_by`]. The last of the holds is the client's own.

@@ -55,7 +55,7 @@ pub struct Ending<'e> {
     /// orders of a leader count too.
     grants: u32,
     clean_grants: u32,
-    last_step: Duration,
+    last_step_at: Duration,
     /// Since when the lock has had no holder.
     free_since: Duration,
     pub blocked: Option<Blocked>,
@@ -77,7 +77,7 @@ impl<'e> Ending<'e> {
             delayed: Vec::new(),
             grants: 0,
             clean_grants: 0,
-            last_step: Duration::ZERO,
+            last_step_at: Duration::ZERO,
             free_since: placed.begins,
             blocked: None,
             stays_blocked: false,
@@ -87,15 +87,7 @@ impl<'e> Ending<'e> {
     /// See [`Next`](crate::Next).
     pub fn next(&mut self, history: &History, now: Duration) -> Option<Duration> {
         let mut clients = self.clients.take().unwrap_or_else(|| Clients::of(history));
-        for record in &history.records()[self.read..] {
-            // Nearly all records are of these kinds.
-            let is_usual =
-                matches!(record.event, Event::Sent(_) | Event::TimerFired | Event::Delivered(_));
-            if !is_usual || !self.delayed.is_empty() {
-                self.follow(&mut clients, history, record);
-            }
-        }
-        self.read = history.records().len();
+        self.follow_new_records(&mut clients, history);
         if now > self.delays_until() {
             self.delayed.clear();
         }
@@ -105,7 +97,7 @@ impl<'e> Ending<'e> {
         // One lead covers the grant and the read. The other is room for the write and the release.
         let turn = workload.work + workload.longest_idle() + 2 * self.base.lead;
         self.stays_blocked =
-            !is_settled && now > self.over.max(self.last_step + turn) + self.patience;
+            !is_settled && now > self.over.max(self.last_step_at + turn) + self.patience;
         if self.stays_blocked && self.blocked.is_none() {
             self.blocked =
                 Some(Blocked { length: now.saturating_sub(self.free_since), until: now });
@@ -116,12 +108,26 @@ impl<'e> Ending<'e> {
         (!is_settled && !self.stays_blocked).then(|| (now + step).max(self.over))
     }
 
+    /// Returns the latest time at which a delayed message can arrive.
+    ///
     /// TCP waits for at most as long as a cut has lasted. A message that is not there by then has
     /// no receiver.
     fn delays_until(&self) -> Duration {
         let lasted = self.placed.over.saturating_sub(self.placed.begins);
         // The 1 s is a safety margin.
         self.over + (lasted + Duration::from_secs(1)).min(MAX_RETRANSMISSION_TIMEOUT)
+    }
+
+    fn follow_new_records(&mut self, clients: &mut Clients, history: &History) {
+        for record in &history.records()[self.read..] {
+            // Nearly all records are of these kinds.
+            let is_usual =
+                matches!(record.event, Event::Sent(_) | Event::TimerFired | Event::Delivered(_));
+            if !is_usual || !self.delayed.is_empty() {
+                self.follow(clients, history, record);
+            }
+        }
+        self.read = history.records().len();
     }
 
     fn follow(&mut self, clients: &mut Clients, history: &History, record: &Record) {
@@ -141,7 +147,7 @@ impl<'e> Ending<'e> {
                 // A late message needs some more grants to do its harm.
                 self.grants = 0;
                 self.clean_grants = 0;
-                self.last_step = at;
+                self.last_step_at = at;
             }
             // The time of a fault that waits for an event is known only now.
             Event::FaultBegan(id)
@@ -155,39 +161,68 @@ impl<'e> Ending<'e> {
             }
             _ => {
                 if let Some(step) = clients.follow(history, record) {
-                    self.take(step, record, clients, history.name(record.node) == self.base.client);
+                    let is_own = history.name(record.node) == self.base.client;
+                    self.follow_step(step, record, clients, is_own);
                 }
             }
         }
     }
 
-    fn take(&mut self, step: Step, record: &Record, clients: &Clients, is_own: bool) {
-        let facts = self.facts;
+    fn follow_step(&mut self, step: Step, record: &Record, clients: &Clients, is_own: bool) {
         let at = time(record.at);
-        let counts_orders = facts.is_role || !facts.is_lock;
-        let is_progress = step == Step::Granted || step == Step::Ordered && counts_orders;
-        if is_progress {
-            let is_clean =
-                self.delayed.is_empty() && clients.holding() <= usize::from(facts.permits);
-            self.grants += u32::from(at > self.over);
-            self.clean_grants = if is_clean && at > self.over { self.clean_grants + 1 } else { 0 };
-            self.last_step = at;
-        }
-        let is_grant_to_rival = step == Step::Granted && !is_own;
-        if is_grant_to_rival && at > self.placed.begins && self.blocked.is_none() {
-            let is_free = clients.holding() <= usize::from(facts.permits);
-            let free_for =
-                if is_free { at.saturating_sub(self.free_since) } else { Duration::ZERO };
-            self.blocked = Some(Blocked { length: free_for, until: at });
-        }
-        if step == Step::Left {
-            self.free_since = self.free_since.max(at);
-            if is_own && self.is_single_order() {
-                self.clean_grants = 0;
+        let counts_orders = self.facts.is_role || !self.facts.is_lock;
+        match step {
+            Step::Granted => {
+                self.count_grant(at, clients);
+                if !is_own {
+                    self.measure_first_wait(at, clients);
+                }
             }
-            if self.is_single_order() && clients.get(record.node).is_some_and(|it| it.left <= 1) {
-                self.last_step = self.last_step.max(at);
-            }
+            Step::Ordered if counts_orders => self.count_grant(at, clients),
+            Step::Ordered => {}
+            Step::Left => self.end_hold(record, clients, is_own),
+        }
+    }
+
+    fn has_overlap(&self, clients: &Clients) -> bool {
+        clients.holding() > usize::from(self.facts.permits)
+    }
+
+    fn count_grant(&mut self, at: Duration, clients: &Clients) {
+        let is_clean = self.delayed.is_empty() && !self.has_overlap(clients);
+        let is_after_faults = at > self.over;
+        self.grants += u32::from(is_after_faults);
+        self.clean_grants = if is_clean && is_after_faults { self.clean_grants + 1 } else { 0 };
+        self.last_step_at = at;
+    }
+
+    /// Sets `blocked` at the first grant to a rival since the faults have begun.
+    fn measure_first_wait(&mut self, granted_at: Duration, clients: &Clients) {
+        if granted_at > self.placed.begins && self.blocked.is_none() {
+            // The wait counts from the end of the last hold. In an overlap, that hold goes on.
+            let length = if self.has_overlap(clients) {
+                Duration::ZERO
+            } else {
+                granted_at.saturating_sub(self.free_since)
+            };
+            self.blocked = Some(Blocked { length, until: granted_at });
+        }
+    }
+
+    fn end_hold(&mut self, record: &Record, clients: &Clients, is_own: bool) {
+        let at = time(record.at);
+        self.free_since = self.free_since.max(at);
+        if !self.is_single_order() {
+            return;
+        }
+        if is_own {
+            // `is_settled` looks for a grant after the client's own hold.
+            self.clean_grants = 0;
+        }
+        // The count includes this hold, unless the client has died in it.
+        let is_first_hold = clients.get(record.node).is_some_and(|it| it.holds_ended <= 1);
+        if is_first_hold {
+            self.last_step_at = self.last_step_at.max(at);
         }
     }
 
@@ -198,6 +233,7 @@ impl<'e> Ending<'e> {
         is_plain_lock && self.placed.experiment.workload.idle.is_none()
     }
 
+    /// Whether the clients have done enough since the faults for the run to end.
     fn is_settled(&self, clients: &Clients, now: Duration) -> bool {
         let mut alive = clients.all().filter(|it| it.state != State::Dead).peekable();
         if alive.peek().is_none() {
@@ -207,9 +243,9 @@ impl<'e> Ending<'e> {
             let own = clients.all().nth(self.base.place);
             let is_done = own.is_some_and(|it| it.finished > 0 || it.state == State::Dead);
             // A write can follow the release.
-            let is_quiet = now > self.last_step.max(self.over) + self.base.lead;
+            let is_quiet = now > self.last_step_at.max(self.over) + self.base.lead;
             let is_handed_over = is_done && self.clean_grants > 0;
-            let have_all_left = alive.all(|it| it.left > 0);
+            let have_all_left = alive.all(|it| it.holds_ended > 0);
             return is_quiet && (is_handed_over || have_all_left) || self.grants >= MOST_GRANTS;
         }
         now > self.over + self.placed.aftermath

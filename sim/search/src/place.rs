@@ -42,21 +42,31 @@ pub const fn fault(at: Duration, length: Option<Duration>, action: Action) -> Fa
 impl Moment {
     /// Whether a row can do anything here that it cannot do at a neighbouring moment.
     pub fn matters_to(&self, row: &Row, facts: &Facts) -> bool {
+        if row.target == Target::Waiter && !self.is_queued {
+            return false;
+        }
+        match self.kind.phase {
+            Phase::Start => {
+                let steps_client_clock = hits_client(row) && is_of_clock(row.act);
+                steps_client_clock || row.then.contains(&Then::MasterRestarts)
+            }
+            Phase::Done => !hits_client(row),
+            Phase::Working => !hits_client(row) || matches!(row.act, Act::Reset | Act::Cut),
+            Phase::BeforeSending | Phase::Sent | Phase::Coming => {
+                self.message_matters_to(row, facts)
+            }
+        }
+    }
+
+    /// The part of [`Self::matters_to`] for the moments before a message and on its way.
+    fn message_matters_to(&self, row: &Row, facts: &Facts) -> bool {
         let Moment { kind, follows_input, .. } = self;
         let is_before = kind.phase == Phase::BeforeSending;
         let is_on_way = matches!(kind.phase, Phase::Sent | Phase::Coming);
         // The lock's servers can keep the stock too.
         let is_at_store = kind.is_of_store && !facts.servers.contains(&self.peer);
-        let is_client = matches!(row.target, Target::Client | Target::Waiter | Target::Rivals);
+        let is_client = hits_client(row);
         match row.act {
-            _ if row.target == Target::Waiter && !self.is_queued => false,
-            _ if kind.phase == Phase::Start => {
-                is_client && is_of_clock(row.act) || row.then.contains(&Then::MasterRestarts)
-            }
-            _ if kind.phase == Phase::Done => !is_client,
-            _ if kind.phase == Phase::Working => {
-                !is_client || matches!(row.act, Act::Reset | Act::Cut)
-            }
             Act::WasAhead | Act::WasBehind => false,
             Act::LateWrite => is_before && kind.is_of_store && !self.is_connect(),
             Act::SlowMessage => is_on_way && !is_at_store,
@@ -98,7 +108,7 @@ impl Scene<'_> {
         Some(placed)
     }
 
-    /// Adds the first fault of a row.
+    /// Adds the first fault of a row. `None` if the row has no target here.
     pub fn add(
         &self,
         placed: &mut Placed,
@@ -106,31 +116,37 @@ impl Scene<'_> {
         at: Duration,
         size: Option<Duration>,
     ) -> Option<()> {
-        let nodes =
-            self.nodes(row.target).filter(|it| !it.is_empty() || row.act == Act::Nothing)?;
+        let nodes = self.nodes(row.target)?;
+        if nodes.is_empty() && row.act != Act::Nothing {
+            return None;
+        }
         let faults = self.faults(row.act, &nodes, at, size)?;
         placed.experiment.faults.extend(faults);
         placed.targets = nodes.len();
         let lasts = if is_of_clock(row.act) { None } else { size };
         placed.over = placed.over.max(at + lasts.unwrap_or_default());
-        if !nodes.iter().any(|node| self.facts.servers.contains(node)) || is_of_clock(row.act) {
-            return Some(());
-        }
-        placed.back = Some(if row.act == Act::Failover { at + ELECTION } else { placed.over });
-        let is_gone = row.target == Target::Master && (is_cut(row.act) || size.is_none());
-        if is_gone && !self.facts.has(Need::IndependentServers) {
-            self.replace_master(placed, Start::At(at));
-        } else if self
-            .facts
-            .failover_race()
-            .zip(size)
-            .is_some_and(|(race, size)| race.contains(&size))
-        {
-            placed.over += REPLACED.fixed;
+        let hits_server = nodes.iter().any(|node| self.facts.servers.contains(node));
+        if hits_server && !is_of_clock(row.act) {
+            self.add_recovery(placed, row, at, size);
         }
         Some(())
     }
 
+    /// Sets when the servers are back after a fault, and leaves time for a failover.
+    fn add_recovery(&self, placed: &mut Placed, row: &Row, at: Duration, size: Option<Duration>) {
+        placed.back = Some(if row.act == Act::Failover { at + ELECTION } else { placed.over });
+        let is_master_gone = row.target == Target::Master && (is_cut(row.act) || size.is_none());
+        if is_master_gone && !self.facts.has(Need::IndependentServers) {
+            self.replace_master(placed, Start::At(at));
+        } else if let Some(race) = self.facts.failover_race()
+            && size.is_some_and(|size| race.contains(&size))
+        {
+            placed.over += REPLACED.fixed;
+        }
+    }
+
+    /// Returns the faults of an act on these nodes. `None` if the act needs a node that the run
+    /// lacks, such as the other side of a cut.
     fn faults(
         &self,
         act: Act,
@@ -197,6 +213,7 @@ impl Scene<'_> {
         })
     }
 
+    /// Adds a later fault of a row. `None` if it has no target here.
     fn add_sequel(&self, placed: &mut Placed, then: Then) -> Option<()> {
         let at = placed.begins;
         let faults = &mut placed.experiment.faults;
@@ -207,7 +224,10 @@ impl Scene<'_> {
                 faults.push(fault(at + 2 * INSTANT, None, Action::Crash { node }));
             }
             Then::LeaderKilled if self.facts.is_role => {
-                let node = self.rivals.first().filter(|_| self.rivals.len() > 1)?.clone();
+                if self.rivals.len() < 2 {
+                    return None;
+                }
+                let node = self.rivals[0].clone();
                 faults.push(fault(at, None, Action::Crash { node }));
             }
             Then::MasterRestarts => {
@@ -233,8 +253,8 @@ impl Scene<'_> {
     fn replace_master(&self, placed: &mut Placed, gone: Start) {
         let facts = self.facts;
         let after = self.facts.failover_time();
-        if let Some(node) = facts.failover_target.clone().filter(|_| facts.replaces_after.is_none())
-        {
+        let needs_operator = facts.replaces_after.is_none();
+        if needs_operator && let Some(node) = facts.failover_target.clone() {
             let start = match gone {
                 Start::At(at) => Start::At(at + after),
                 Start::When(trigger) => Start::When(Trigger { after, ..trigger }),
@@ -270,6 +290,10 @@ impl Scene<'_> {
             Target::Quorum | Target::AllServers => facts.servers.clone(),
         })
     }
+}
+
+const fn hits_client(row: &Row) -> bool {
+    matches!(row.target, Target::Client | Target::Waiter | Target::Rivals)
 }
 
 /// Whether the client is gone after the first fault of a row, so that it writes nothing.

@@ -45,6 +45,7 @@ impl Search<'_> {
         let size =
             |row: &Row| self.limits.of(row.name).or_else(|| any_size(row)).unwrap_or_default();
         let clock = size(&SERVER_AHEAD);
+        let client_clock = if clocks.of_clients { clock } else { Duration::ZERO };
         let sum = Sum {
             cut: size(&CUT),
             clock: if clocks.of_servers { clock } else { Duration::ZERO },
@@ -65,18 +66,13 @@ impl Search<'_> {
         let slow = Sum { pause, late, cut, ..Sum::default() };
         let with_slow_write = |(rows, alone): &(&[Row], &Worst)| self.slowed(rows, alone, slow);
         let (mut worst, slowed): (_, Vec<Worst>) = rayon::join(
-            || self.orders(sum, if clocks.of_clients { clock } else { Duration::ZERO }),
+            || self.orders(sum, client_clock),
             || cases.par_iter().filter_map(with_slow_write).collect(),
         );
         let sizes = [sum.cut, sum.clock, sum.pause, sum.late, clock];
         let has_long_fault = sizes.iter().any(|it| *it > EVERYDAY);
         if self.depth == Depth::Whole && worst.level() > Level::Holds && has_long_fault {
-            let [cut, clock, pause, late, own] = sizes.map(|it| it.min(EVERYDAY));
-            let small = Sum { cut, clock, pause, late };
-            let small = self.orders(small, if clocks.of_clients { own } else { Duration::ZERO });
-            worst.tally.add(&small.tally);
-            worst.everyday.clone_from(&small.run);
-            small.run.into_iter().for_each(|run| worst.keep(run));
+            self.add_everyday_sum(&mut worst, sum, client_clock);
         }
         for other in slowed {
             worst.tally.add(&other.tally);
@@ -85,6 +81,18 @@ impl Search<'_> {
         worst.blocked = (Duration::ZERO, false);
         worst.stays_blocked = false;
         Some(worst)
+    }
+
+    /// Runs the sum again with sizes of at most [`EVERYDAY`].
+    fn add_everyday_sum(&self, worst: &mut Worst, sum: Sum, client_clock: Duration) {
+        let [cut, clock, pause, late] =
+            [sum.cut, sum.clock, sum.pause, sum.late].map(|it| it.min(EVERYDAY));
+        let everyday = self.orders(Sum { clock, pause, late, cut }, client_clock.min(EVERYDAY));
+        worst.tally.add(&everyday.tally);
+        worst.everyday.clone_from(&everyday.run);
+        if let Some(run) = everyday.run {
+            worst.keep(run);
+        }
     }
 
     /// Runs a case again with a slow client. `None` if that cannot be worse than the case `alone`.

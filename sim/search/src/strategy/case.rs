@@ -136,7 +136,10 @@ impl Worst {
         usual: &Conditions<'_>,
     ) -> Option<()> {
         let facts = field.subject.facts();
-        facts.lease.filter(|it| facts.has_sessions && usual.work > *it)?;
+        let outlasts_session = facts.has_sessions && usual.work > facts.lease?;
+        if !outlasts_session {
+            return None;
+        }
         let is_outage = |it: &&Row| {
             matches!(it.sizes, Sizes::Between(..)) && matches!(it.act, Act::Kill | Act::PowerLoss)
         };
@@ -235,12 +238,15 @@ pub fn race_failover(
             _ => row.target == Target::Master && is_cut(row.act),
         };
         // A row stays for three seeds, so that it meets each kind of base run of `in_turn`.
-        let row = rows.iter().filter(may_last).cycle().nth(seed as usize / 3);
-        let Some(row) = row.filter(|_| !worst.is_done(field, enough)) else { continue };
+        let turn = seed as usize / 3;
+        let Some(row) = rows.iter().filter(may_last).cycle().nth(turn) else { continue };
+        if worst.is_done(field, enough) {
+            continue;
+        }
         let base = usual.in_turn(seed, &mut worst.tally)?;
         let spots = field.spots(row, [&base]);
-        let one = &spots[(seed as usize / 3).checked_rem(spots.len())?..][..1];
-        worst.sweep(field, one, &|it| _ = attempt_at(it, field, row, Some(size), slow));
+        let spot = spots[turn.checked_rem(spots.len())?];
+        worst.sweep(field, &[spot], &|it| _ = attempt_at(it, field, row, Some(size), slow));
     }
     Some(())
 }
@@ -301,6 +307,8 @@ pub fn size_at(spot: &Spot<'_>, row: &Row, size: usize, round: usize) -> Option<
     }
 }
 
+/// Runs a row at the attempt's spot, within the user's limits. `None` if the limits or the spot
+/// do not allow it.
 fn attempt_at(
     attempt: &mut Attempt<'_>,
     field: &Field<'_>,
@@ -320,16 +328,24 @@ fn attempt_at(
         }
         Act::Pause if !allows(limits.pause) => return None,
         Act::LateWrite => {
-            size = size.min(limits.late_write.or(size)).max(slow.take().map(|it| it.late))
+            if !allows(limits.late_write) {
+                size = limits.late_write;
+            }
+            // The row's late write takes the place of the slow client.
+            if let Some(sum) = slow.take() {
+                size = size.max(Some(sum.late));
+            }
         }
         _ => {}
     }
     let length = size.unwrap_or_default();
-    let placed = attempt
-        .spot
-        .place(&row, size)
-        .filter(|_| field.allows(&attempt.spot, length) && size != Some(Duration::ZERO))?;
-    if let Some(slow) = slow.filter(|_| row.target != Target::Client) {
+    let placed = attempt.spot.place(&row, size)?;
+    if !field.allows(&attempt.spot, length) || size == Some(Duration::ZERO) {
+        return None;
+    }
+    if row.target != Target::Client
+        && let Some(slow) = slow
+    {
         with_stopped_client(attempt, field, &placed, slow);
     }
     if row.then.contains(&Then::ClientPauses) {

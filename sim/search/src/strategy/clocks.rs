@@ -54,7 +54,7 @@ fn are_noticed(field: &Field<'_>, of_servers: bool, size: Duration, tally: &mut 
     let is_noticed = |base: &Base, tally: &mut Tally| {
         let mut calm = base.calm.experiment.clone();
         calm.workload.rivals_come = calm.workload.rivals_come.min(base.works_from);
-        let usual = conduct(field, &calm, tally)?;
+        let usual = client_notes(field, &calm, tally)?;
         let own = vec![base.client.clone()];
         let groups = if of_servers {
             vec![field.subject.facts().servers.clone()]
@@ -65,14 +65,8 @@ fn are_noticed(field: &Field<'_>, of_servers: bool, size: Duration, tally: &mut 
         // The 8 is a safety margin.
         let step = step.min(i64::MAX / 8 / (base.moments.len() as i64 + 1));
         for (nodes, by_nanos) in groups.iter().flat_map(|nodes| [(nodes, step), (nodes, -step)]) {
-            let times = [Duration::ZERO].into_iter().chain(base.moments.iter().map(|it| it.at));
-            let steps = times.flat_map(|at| {
-                nodes.iter().map(move |node| {
-                    fault(at, None, Action::ClockJump { node: node.clone(), by_nanos })
-                })
-            });
-            let faults: Vec<Fault> = steps.collect();
-            if conduct(field, &Experiment { faults, ..calm.clone() }, tally)? != usual {
+            let faults = steps_at_each_moment(base, nodes, by_nanos);
+            if client_notes(field, &Experiment { faults, ..calm.clone() }, tally)? != usual {
                 return Some(true);
             }
         }
@@ -87,6 +81,16 @@ fn are_noticed(field: &Field<'_>, of_servers: bool, size: Duration, tally: &mut 
     noticed
 }
 
+fn steps_at_each_moment(base: &Base, nodes: &[String], by_nanos: i64) -> Vec<Fault> {
+    let mut steps = Vec::new();
+    for at in [Duration::ZERO].into_iter().chain(base.moments.iter().map(|it| it.at)) {
+        for node in nodes {
+            steps.push(fault(at, None, Action::ClockJump { node: node.clone(), by_nanos }));
+        }
+    }
+    steps
+}
+
 /// All notes of the clients, with their times.
 pub type Notes = Vec<(SimTime, NodeId, &'static str)>;
 
@@ -96,7 +100,7 @@ impl Kept for Notes {
     }
 }
 
-fn conduct(field: &Field<'_>, experiment: &Experiment, tally: &mut Tally) -> Option<Notes> {
+fn client_notes(field: &Field<'_>, experiment: &Experiment, tally: &mut Tally) -> Option<Notes> {
     let subject = field.subject;
     subject.memory().notes.recall(subject, experiment, (), tally, || {
         let ran = subject.replay(experiment)?;

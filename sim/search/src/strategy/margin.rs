@@ -93,6 +93,7 @@ impl Smallest {
         self.tally.failure.clone().or_else(|| is_short.then(too_long))
     }
 
+    /// Returns the results that no fault of up to this size has shown.
     fn wanted(&self, size: Duration) -> Wanted {
         let is_open = |goal| self.least(goal).is_none_or(|it| size < it.size);
         let above = self.worst_within(size).map_or(Level::Holds, Shown::level);
@@ -246,10 +247,11 @@ impl<'s> Search<'s> {
             let busy = most.min(self.field.subject.facts().longest_busy_fault());
             let most = if base.is_alone() { most } else { busy };
             // The largest faults cost most, and depend least on the seed.
-            let is_spare = (pair > 0 || self.field.is_short) && base.is_alone() || self.is_fenced();
+            let skips_largest =
+                (pair > 0 || self.field.is_short) && base.is_alone() || self.is_fenced();
             for row in rows {
                 for batch in self.field.spots(row, [base]).chunks(BATCH) {
-                    let is_due = |goal: &Goal| !is_spare || self.found.least(*goal).is_some();
+                    let is_due = |goal: &Goal| !skips_largest || self.found.least(*goal).is_some();
                     let goals = self.goals().iter().copied().filter(is_due);
                     let mut sizes: Vec<Duration> =
                         goals.map(|goal| self.found.below(goal).min(most)).collect();
@@ -293,20 +295,30 @@ impl<'s> Search<'s> {
                 self.leads.push(lead(Goal::LostData, false));
             }
             for goal in goals {
-                // An earlier spot of the batch may have given a smaller margin.
-                let from =
-                    if self.is_least(goal, size) { size } else { size.min(self.found.below(goal)) };
-                let mut shows = |size| {
-                    self.shown(row, &[*spot], size).iter().any(|it| it.goals.contains(&goal))
-                };
-                if from == size || shows(from) {
-                    // The bisection ends well within the tolerance. A fifth is a rough choice.
-                    bisect(None, from, |size| tolerance(size) / 5, shows);
+                if self.lower_margin(row, spot, goal, size) {
                     self.leads.retain(|it| !it.has_shown_goal || it.goal != goal);
                     self.leads.insert(0, lead(goal, true));
                 }
             }
         }
+    }
+
+    /// Bisects below a size that has shown a goal at a spot. Returns whether the margin now comes
+    /// from this spot.
+    fn lower_margin<'b>(&mut self, row: &Row, spot: &Spot<'b>, goal: Goal, size: Duration) -> bool
+    where
+        's: 'b,
+    {
+        // An earlier spot of the batch may have given a smaller margin.
+        let from = if self.is_least(goal, size) { size } else { size.min(self.found.below(goal)) };
+        let mut shows =
+            |size| self.shown(row, &[*spot], size).iter().any(|it| it.goals.contains(&goal));
+        if from != size && !shows(from) {
+            return false;
+        }
+        // The bisection ends well within the tolerance. A fifth is a rough choice.
+        bisect(None, from, |size| tolerance(size) / 5, shows);
+        true
     }
 
     /// Whether the leads have room for a near miss at this spot, and have none like it.
@@ -369,6 +381,8 @@ pub fn narrow(survived: Option<Duration>, broke: Duration, shows: impl FnMut(Dur
     bisect(survived, broke, tolerance, shows);
 }
 
+/// Calls `shows` with sizes that approach the least one that breaks the lock. Without `survived`,
+/// it first goes down from `broke` until the lock survives.
 fn bisect(
     survived: Option<Duration>,
     mut broke: Duration,

@@ -57,8 +57,8 @@ pub fn add_orders(worst: &mut Worst, field: &Field<'_>, sum: Sum) {
 
 /// Adds runs in which a message before the work is slow by less than the longest cut.
 fn add_slow_grants(worst: &mut Worst, field: &Field<'_>, sum: Sum) {
-    let mut before_grant =
-        field.spots(&SLOW_MESSAGE, field.bases().take(usize::from(!field.is_short)));
+    let base = if field.is_short { None } else { field.bases().next() };
+    let mut before_grant = field.spots(&SLOW_MESSAGE, base);
     before_grant.retain(|spot| spot.moment.at < spot.base.works_from && !sum.cut.is_zero());
     let mut size = sum.cut;
     for _ in 0..SLOW_SIZES {
@@ -108,14 +108,15 @@ pub fn add_case(
         let Some(spot) = field.spots(case, [&calm]).pop() else { continue };
         let size = size_at(&spot, case, size, 1).map(whole_millis);
         // A cut also changes the order of messages, so it gets three of four runs.
-        let (delay, rest) = match mixed(seed, 0) % 4 {
-            1.. if !sum.cut.is_zero() => ((&CUT, Some(sum.cut)), sum),
-            _ => ((&PAUSE, Some(sum.pause)), Sum { pause: Duration::ZERO, ..sum }),
-        };
+        let is_cut = !mixed(seed, 0).is_multiple_of(4) && !sum.cut.is_zero();
+        let delay = if is_cut { (&CUT, Some(sum.cut)) } else { (&PAUSE, Some(sum.pause)) };
+        let at_write = if is_cut { sum } else { Sum { pause: Duration::ZERO, ..sum } };
         let mut both = [(case, size), delay];
         // The delay comes first in a third of the runs.
         // The others aim at the recovery from the case.
-        both.rotate_left(usize::from(mixed(seed, 1).is_multiple_of(3)));
+        if mixed(seed, 1).is_multiple_of(3) {
+            both.reverse();
+        }
         let [(first_row, first_size), (second_row, second_size)] = both;
         let fits = |size: Duration| !size.is_zero() && field.allows(&spot, size);
         let both_fit = [first_size, second_size].into_iter().flatten().all(fits);
@@ -128,7 +129,7 @@ pub fn add_case(
         let base = base.map(|it| Base { moments: it.sample.clone(), ..it });
         worst.sweep(field, &field.spots(second_row, &base), &|attempt| {
             let Some(placed) = attempt.spot.place(second_row, second_size) else { return };
-            attempt.with_slow_write(&Placed { over: placed.over.max(over), ..placed }, rest);
+            attempt.with_slow_write(&Placed { over: placed.over.max(over), ..placed }, at_write);
             // A hint would make the search of a cure begin the case twice.
             for run in &mut attempt.runs {
                 run.row = *case;

@@ -43,6 +43,7 @@ pub fn check(settings: &Settings, log: &Log, rounds: &Rounds) -> CheckerResult {
     }
 }
 
+/// Returns what the probe of a round has shown.
 pub fn probed(settings: &Settings, log: &Log, rounds: &Rounds, played: &Played) -> Probed {
     let round = &rounds.list[played.entry];
     let jobs = &log.rounds.jobs;
@@ -63,24 +64,10 @@ pub fn probed(settings: &Settings, log: &Log, rounds: &Rounds, played: &Played) 
     };
     let is_one_served = unserved.len() < played.probed.len();
     if unserved.iter().all(has_finished) && (is_one_served || played.ran_out.is_some()) {
-        if let Some(job) =
-            played.still_refused(jobs, kind).filter(|it| it.last >= healed + LONGEST_LEASE)
-        {
-            return stuck("no job did", job.last);
-        }
-        let later = jobs.all.iter().enumerate().skip(played.first_job);
-        let first = later
-            .filter(|it| played.is_served_by(*it, kind))
-            .map(|(_, job)| job.work.map_or(job.last, |it| it.at))
-            .min();
-        let due = deadline(settings, round, &rounds.workload, healed);
-        // A worker may pass with another item, while its rival still waits for this one.
-        let refusal =
-            (round.row == SIGTERM).then(|| last_refusal(played, kind, log, rounds)).flatten();
-        return first
-            .max(refusal)
-            .filter(|it| due.is_some_and(|due| *it > due))
-            .map_or(Probed::Recovered, |it| stuck("no job did", it));
+        return match overdue_at(settings, log, rounds, played, healed) {
+            Some(at) => stuck("no job did", at),
+            None => Probed::Recovered,
+        };
     }
     let is_first = log.rounds.played[0].began == played.began;
     // The first round of a run has all the work before it.
@@ -101,6 +88,35 @@ pub fn probed(settings: &Settings, log: &Log, rounds: &Rounds, played: &Played) 
         }
         _ => stuck("no job did", played.ended),
     }
+}
+
+/// Returns the end of a wait that was too long, although the copies have passed the probe or ended.
+/// `None` if there was no such wait.
+fn overdue_at(
+    settings: &Settings,
+    log: &Log,
+    rounds: &Rounds,
+    played: &Played,
+    healed_at: SimTime,
+) -> Option<SimTime> {
+    let round = &rounds.list[played.entry];
+    let jobs = &log.rounds.jobs;
+    let kind = &rounds.workload.kinds[round.kind];
+    if let Some(job) = played.still_refused(jobs, kind)
+        && job.last >= healed_at + LONGEST_LEASE
+    {
+        return Some(job.last);
+    }
+    let due_at = deadline(settings, round, &rounds.workload, healed_at)?;
+    let later = jobs.all.iter().enumerate().skip(played.first_job);
+    let first_served_at = later
+        .filter(|it| played.is_served_by(*it, kind))
+        .map(|(_, job)| job.work.map_or(job.last, |it| it.at))
+        .min();
+    // A worker may pass with another item, while its rival still waits for this one.
+    let last_refused_at =
+        if round.row == SIGTERM { last_refusal(played, kind, log, rounds) } else { None };
+    first_served_at.max(last_refused_at).filter(|at| *at > due_at)
 }
 
 /// Returns the last request for the item's lock before the first grant after the fault.

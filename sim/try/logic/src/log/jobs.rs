@@ -169,18 +169,23 @@ impl Jobs {
         let is_in_transaction = last.reply.as_ref().is_some_and(|it| it.is_in_transaction)
             && last.request.statement.is_sql();
         // A turn can send its first request again, as `BEGIN` or for a second lock.
-        let is_turn_over = match job.locks > 0 || is_in_transaction {
-            true => {
-                !job.writes.is_empty() && request.control.is_none()
-                    || is_opening && has_rested && has_failed()
-            }
-            false => !job.writes.is_empty() || has_rested || is_retry && job.is_refused,
+        let has_committed = !job.writes.is_empty();
+        let is_turn_over = if job.locks > 0 || is_in_transaction {
+            let restarts_after_error = || is_opening && has_rested && has_failed();
+            has_committed && request.control.is_none() || restarts_after_error()
+        } else {
+            has_committed || has_rested || is_retry && job.is_refused
         };
         if is_opening && is_turn_over && !last.lacks_script() {
             return (id(0), true);
         }
         let earlier = job.steps.iter().rfind(|it| it.id.shape == shape);
-        (id(earlier.map_or(0, |it| it.id.nth + usize::from(!is_retry))), false)
+        let nth = match earlier {
+            None => 0,
+            Some(step) if is_retry => step.id.nth,
+            Some(step) => step.id.nth + 1,
+        };
+        (id(nth), false)
     }
 
     fn begin(&mut self, copy: usize, call: Option<usize>, at: SimTime) {
@@ -216,6 +221,7 @@ impl Jobs {
         }
     }
 
+    /// Adds the exchange at `place` to the open job of its copy, or begins a job with it.
     fn add(&mut self, traffic: &Traffic, workload: &Workload, place: usize) {
         let exchange @ Exchange { copy, request, sent, .. } = &traffic.exchanges[place];
         let last = self
@@ -229,8 +235,10 @@ impl Jobs {
         if begins_job && !is_in_batch {
             self.begin(*copy, None, *sent);
         }
-        let Some(number) = self.current(*copy).filter(|it| !self.all[*it].is_over) else { return };
-        let job = &mut self.all[number];
+        let Some(job_place) = self.current(*copy).filter(|it| !self.all[*it].is_over) else {
+            return;
+        };
+        let job = &mut self.all[job_place];
         let role = workload.roles.of(request);
         let shape = step.shape;
         if !is_in_batch {
@@ -238,7 +246,7 @@ impl Jobs {
             job.steps.push(SentStep { id: step, exchange: place });
         }
         job.exchanges.push(place);
-        self.open.insert(place, number);
+        self.open.insert(place, job_place);
         job.last = *sent;
         match role {
             // It may come from the watchdog of an earlier job.
@@ -252,17 +260,18 @@ impl Jobs {
             Role::Write => job.has_sent_write = true,
             _ => {}
         }
-        for (place, datum) in request.data().into_iter().enumerate() {
-            if workload.item_names.get(&shape) == Some(&place) {
+        for (position, datum) in request.data().into_iter().enumerate() {
+            if workload.item_names.get(&shape) == Some(&position) {
                 job.item.get_or_insert_with(|| datum.name.clone());
             }
             job.names.entry(datum.name).or_insert(*sent);
         }
     }
 
-    fn settle(&mut self, traffic: &Traffic, workload: &Workload, place: usize, number: usize) {
+    /// Notes the result of the exchange at `place` in its job: a lock, a read or finished work.
+    fn settle(&mut self, traffic: &Traffic, workload: &Workload, place: usize, job_place: usize) {
         let exchange @ Exchange { request, reply, .. } = &traffic.exchanges[place];
-        let job = &mut self.all[number];
+        let job = &mut self.all[job_place];
         let role = workload.roles.of(request);
         job.last = job.last.max(exchange.done.unwrap_or_default());
         if role == Role::Take && exchange.is_granted() {
@@ -289,7 +298,7 @@ impl Jobs {
             .collect();
         let Some(kind) = job.completed_kind(workload) else { return };
         if job.work.is_none() {
-            self.worked.push(number);
+            self.worked.push(job_place);
         }
         // A further write can turn the job into one of another kind.
         if job.work.is_none_or(|it| it.kind != kind) {

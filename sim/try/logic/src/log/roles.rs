@@ -31,6 +31,7 @@ struct Write<'l> {
 type Sequence<'l> = Vec<Write<'l>>;
 
 impl Log {
+    /// Returns what each write is for. A plan with known kinds of jobs has its roles already.
     pub fn roles(&self) -> Roles {
         if let Some(rounds) = self.plan.rounds().filter(|it| !it.workload.kinds.is_empty()) {
             return rounds.workload.roles.clone();
@@ -46,14 +47,7 @@ impl Log {
         };
         let effective = shapes(&Exchange::has_written);
         let verified = shapes(&|it| self.is_verified(it));
-        let mut roles = BTreeMap::new();
-        for sequence in
-            sequences(&writes).into_iter().filter(|it| self.can_be_refused(it[0].exchange))
-        {
-            for (shape, role) in undone(&sequence, &verified) {
-                roles.entry(shape).or_insert(role);
-            }
-        }
+        let mut roles = self.lock_roles(&writes, &verified);
         // An order that is first `new` and then `paid` looks undone too.
         if effective.iter().all(|it| roles.contains_key(it)) {
             roles.retain(|shape, _| !verified.contains(shape));
@@ -83,6 +77,19 @@ impl Log {
             *known = role.max(*known);
         }
         Roles { by_shape: roles, by_place }
+    }
+
+    /// Returns the shapes that seem to take, renew or release a lock, each with its first role.
+    fn lock_roles(&self, writes: &[Write<'_>], verified: &BTreeSet<u64>) -> BTreeMap<u64, Role> {
+        let mut roles = BTreeMap::new();
+        for sequence in
+            sequences(writes).into_iter().filter(|it| self.can_be_refused(it[0].exchange))
+        {
+            for (shape, role) in undone(&sequence, verified) {
+                roles.entry(shape).or_insert(role);
+            }
+        }
+        roles
     }
 
     /// Whether a write can tell its copy that another one was first: by its answer, or by a look
@@ -174,6 +181,7 @@ fn undone(sequence: &Sequence<'_>, verified: &BTreeSet<u64>) -> Vec<(u64, Role)>
     roles
 }
 
+/// Whether the `later` writes, which have one shape, look like the release of `take`.
 /// A debit and a credit also follow each other on one column.
 /// But they are what `--verify` reads, and their values differ.
 fn can_undo(take: &Exchange, later: &[&Exchange], is_verified: bool) -> bool {

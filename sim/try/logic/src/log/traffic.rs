@@ -48,9 +48,10 @@ impl Exchange {
 
     /// Whether a request for a lock has got it.
     pub fn is_granted(&self) -> bool {
-        let Some(reply) = self.reply.as_ref().filter(|_| !self.request.may_write()) else {
-            return self.has_written() || !self.request.may_write() && self.is_answered;
-        };
+        if self.request.may_write() {
+            return self.has_written();
+        }
+        let Some(reply) = &self.reply else { return self.is_answered };
         let says_no = reply
             .rows
             .first()

@@ -247,8 +247,9 @@ impl JobKind {
         let mut all = Vec::new();
         let mut is_first = true;
         for (place, step) in self.steps.iter().enumerate() {
-            if step.role == Role::Write && std::mem::take(&mut is_first) {
+            if step.role == Role::Write && is_first {
                 all.push(place);
+                is_first = false;
             }
             is_first |= step.commits || step.role == Role::Read && step.is_shared;
         }

@@ -261,9 +261,10 @@ impl WrittenMoment {
         let mut flags = conditions(&mut moment);
         let accepted = flags.each_ref().map(|it| it.0).join(", ");
         for name in &self.conditions {
-            let flag = flags.iter_mut().find(|it| it.0 == name);
-            *flag.ok_or_else(|| format!("`{name}` is no condition: accepted are {accepted}"))?.1 =
-                true;
+            let Some((_, flag)) = flags.iter_mut().find(|it| it.0 == name) else {
+                return Err(format!("`{name}` is no condition: accepted are {accepted}"));
+            };
+            **flag = true;
         }
         Ok(moment)
     }

@@ -181,8 +181,20 @@ impl Ending {
                 seen: view.steps.len(),
             });
         }
+        self.await_holders(&holders, schedule, view)
+    }
+
+    /// Returns why a run that closes is over. `None` while it still waits for its holders.
+    fn await_holders(
+        &mut self,
+        holders: &[usize],
+        schedule: &Schedule<'_>,
+        view: &View<'_>,
+    ) -> Option<End> {
+        let now = view.now;
+        let is_verified = schedule.settings.has_verify;
         let closing = self.closing.as_mut()?;
-        closing.follow(&holders, view);
+        closing.follow(holders, view);
         // The other copies get their answers until then.
         // They might take a long silence for an outage.
         closing.is_last |= is_verified
@@ -271,7 +283,7 @@ impl Schedule<'_> {
         let is_over = match baseline {
             Some(baseline) => self.has_no_moment(baseline, view),
             None if has_own_end => self.has_shown_baseline(view),
-            None => self.has_shown_aftermath(view).unwrap_or(false),
+            None => self.has_shown_aftermath(view),
         };
         (is_over && !self.may_hang(view)).then_some(End::Calm)
     }
@@ -347,23 +359,28 @@ impl Schedule<'_> {
     }
 
     /// Whether all named faults are over, and the copies have worked for long enough since.
-    fn has_shown_aftermath(&self, view: &View<'_>) -> Option<bool> {
+    fn has_shown_aftermath(&self, view: &View<'_>) -> bool {
         let now = view.now;
         let lock = &view.lock;
         let seen = &view.observations.contention;
-        let since = self.idle.since.filter(|_| !self.has_more && self.active.is_none())?;
+        if self.has_more || self.active.is_some() {
+            return false;
+        }
+        let Some((idle_since, first_grant_at)) = self.idle.since.zip(seen.first_grant) else {
+            return false;
+        };
         let enough = self.bounds.aftermath(lock.lease());
         // The other copies may take longer to start than the first.
         let is_alone = seen.rivals.len() < 2 && view.running().count() > 1;
-        let most =
+        let max_wait =
             || self.bounds.max_wait(kept(self.made, lock.lease(), now), usual_hold(view.steps));
         let wait = now.saturating_since(lock.waits_since().unwrap_or(now));
-        let is_waiting = wait > SHORT_WAIT && most().is_none_or(|most| wait <= most);
+        let is_waiting = wait > SHORT_WAIT && max_wait().is_none_or(|max_wait| wait <= max_wait);
         // A lock can get stuck long after the last fault.
         // The copies then have to wait long enough for a verdict.
         let may_be_stuck = !lock.is_held() && !wait.is_zero() && now <= seen.last_release + enough;
         let goes_on = is_alone || may_be_stuck || is_waiting && lock.is_held();
-        Some(now > since.max(seen.first_grant?) + enough && !goes_on && !self.awaits_victim(view))
+        now > idle_since.max(first_grant_at) + enough && !goes_on && !self.awaits_victim(view)
     }
 
     /// Returns the time in which each copy can have the lock twice.

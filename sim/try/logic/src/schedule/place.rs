@@ -30,35 +30,44 @@ pub struct Place<'p> {
 impl Place<'_> {
     /// Returns the faults of a row for the copy of the step.
     fn row(&self, row: &Row, size: Option<Duration>, at: Duration) -> Option<Placed> {
-        let Self { attempt, baseline, copies, step, view } = *self;
+        let Self { attempt, baseline, copies, step, .. } = *self;
         // The clock of the lock's server ends a lease, wherever the copy writes.
         let hits_lock_clock = is_of_clock(row.act) && baseline.home.is_some();
-        let real = baseline.facts_of_real(step).filter(|_| !attempt.is_named() && !hits_lock_clock);
-        if real.is_some() && row.needs.iter().any(|it| !matches!(it, Need::Lease | Need::Renewal)) {
+        let real_facts =
+            baseline.facts_of_real(step).filter(|_| !attempt.is_named() && !hits_lock_clock);
+        if real_facts.is_some()
+            && row.needs.iter().any(|it| !matches!(it, Need::Lease | Need::Renewal))
+        {
             return None;
         }
-        let own = real.as_ref().and_then(|it| it.servers.first().cloned());
-        let mut facts = real.unwrap_or_else(|| baseline.facts.clone());
+        let real_server = real_facts.as_ref().and_then(|it| it.servers.first().cloned());
+        let mut facts = real_facts.unwrap_or_else(|| baseline.facts.clone());
         let client = &copies[step.copy];
         // The outage of a quorum hits the first followers.
         facts.shard.sort_by_key(|it| attempt.spares_own_server && Some(it) == step.server.as_ref());
         let rivals = &copies.iter().filter(|it| *it != client).cloned().collect();
-        let home = if attempt.keeps_server_down() {
+        let home = self.target_server(&facts.servers);
+        let masters = [real_server.as_ref(), home, baseline.home.as_ref()];
+        let master = &masters.into_iter().flatten().chain(&facts.shard).next().cloned();
+        let moment = &attempt.moment.for_search(real_server.or_else(|| step.server.clone()));
+        let scene = Scene { facts: &facts, moment, client, rivals, master, grants: &[] };
+        scene.place(Placed { begins: at, over: at, ..Placed::default() }, row, size)
+    }
+
+    /// Returns the server that this run suggests for the fault. `None` if it suggests none.
+    fn target_server<'s>(&'s self, servers: &'s [String]) -> Option<&'s String> {
+        let Self { attempt, view, .. } = *self;
+        if attempt.keeps_server_down() {
             // The death of a server that no copy uses would show nothing.
             let is_used =
                 |server: &&String| view.steps.iter().any(|it| it.server.as_ref() == Some(*server));
-            facts.servers.iter().find(is_used).or(facts.servers.first())
+            servers.iter().find(is_used).or(servers.first())
         } else if attempt.is_named() {
             // A named fault has chosen its server already.
             None
         } else {
             view.lock.home.as_ref()
-        };
-        let masters = [own.as_ref(), home, baseline.home.as_ref()];
-        let master = &masters.into_iter().flatten().chain(&facts.shard).next().cloned();
-        let moment = &attempt.moment.for_search(own.or_else(|| step.server.clone()));
-        let scene = Scene { facts: &facts, moment, client, rivals, master, grants: &[] };
-        scene.place(Placed { begins: at, over: at, ..Placed::default() }, row, size)
+        }
     }
 
     /// Returns the faults with which the attempt begins. `None` if it has no target.

@@ -98,7 +98,7 @@ impl Recovery {
             if let Activity::Acquired(copy) = activity {
                 self.served.insert(copy);
                 let kept_for = view.lock.kept_for.filter(|_| baseline.frees_lock);
-                self.kept_for = kept_for.and(self.kept_for.max(kept_for));
+                self.kept_for = if kept_for.is_some() { self.kept_for.max(kept_for) } else { None };
             }
             self.grants += 1;
             let is_clean = is_in_order(&view.lock, baseline) && self.kept_for.is_none();

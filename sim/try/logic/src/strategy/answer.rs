@@ -58,14 +58,10 @@ fn cause(Judged { log, findings }: &Judged, settings: &Settings) -> Option<Strin
     let worst = failures.clone().rev().max_by_key(|it| Level::of([it.kind]))?;
     if let Some(played) = log.rounds.played.iter().rfind(|it| it.began <= worst.at) {
         let result = result(&Vec::from_iter(failures.map(|it| it.kind)));
-        let others = Some(log.rounds.played.len())
-            .filter(|it| *it > 1)
-            .map(|it| format!(", in a run with {it} rounds"));
-        return Some(format!(
-            "{} That {result}{}.",
-            log.sentence_of_round(played)?,
-            others.unwrap_or_default()
-        ));
+        let rounds = log.rounds.played.len();
+        let others =
+            if rounds > 1 { format!(", in a run with {rounds} rounds") } else { String::new() };
+        return Some(format!("{} That {result}{others}.", log.sentence_of_round(played)?));
     }
     let before = &log.made[..log.made.partition_point(|it| it.began <= worst.at)];
     let Some(last) = before.last() else { return Some(NO_FAULT_NEEDED.to_owned()) };

@@ -18,6 +18,7 @@ use super::relevance::moments_of;
 use super::sizes::everywhere;
 use crate::plan::{Arrival, Attempt, Baseline, SLOWER_WAY};
 
+/// Returns the attempts for the rows of one case.
 /// A fault of a copy meets every moment. An outage takes long and has many rows and sizes. Each of
 /// them meets the central moments, and they take turns at the others.
 pub fn attempts(rows: &[Row], limits: &Limits, baseline: &Baseline) -> Vec<Attempt> {
@@ -113,8 +114,11 @@ fn with_server_down(rows: &[Row], limits: &Limits, baseline: &Baseline) -> Vec<A
 /// Returns each size of a case at the answer that names a copy's node on ZooKeeper.
 /// A copy that misses it can leave that node behind, but only some outages leave it its session.
 pub fn at_new_node(rows: &[Row], limits: &Limits, baseline: &Baseline) -> Vec<Attempt> {
+    if baseline.facts.leader_event.is_none() {
+        return Vec::new();
+    }
     let mut all = Vec::new();
-    for row in rows.iter().filter(|_| baseline.facts.leader_event.is_some()) {
+    for row in rows {
         let answers = moments_of(baseline, row)
             .filter(|it| it.kind.request.joins_queue() && it.kind.phase == Phase::Coming);
         for moment in answers {
@@ -126,6 +130,7 @@ pub fn at_new_node(rows: &[Row], limits: &Limits, baseline: &Baseline) -> Vec<At
     all
 }
 
+/// Returns the sizes of a row. A fault without a size has the one entry `None`.
 fn sizes(row: &Row, limits: &Limits, baseline: &Baseline) -> Vec<Option<Duration>> {
     let lengths = match row.sizes {
         Sizes::None | Sizes::Margin(_) => return vec![None],
@@ -171,6 +176,9 @@ pub fn with_slow_holder(rows: &[Row], limits: &Limits, baseline: &Baseline) -> V
     let [pause, late] =
         [limits.sizes.pause, limits.sizes.late_write].map(Option::unwrap_or_default);
     let slow = Sum { pause, late, ..Sum::default() };
+    if slow == Sum::default() {
+        return Vec::new();
+    }
     let is_worth = |attempt: &Attempt| match attempt.row.act {
         Act::Reset => true,
         Act::LateWrite => false,
@@ -179,8 +187,6 @@ pub fn with_slow_holder(rows: &[Row], limits: &Limits, baseline: &Baseline) -> V
             attempt.moment.is_central() || kills_at_order
         }
     };
-    let all = attempts(rows, limits, baseline)
-        .into_iter()
-        .filter(|it| is_worth(it) && slow != Sum::default());
+    let all = attempts(rows, limits, baseline).into_iter().filter(is_worth);
     all.map(|it| Attempt { slow, ..it }).collect()
 }

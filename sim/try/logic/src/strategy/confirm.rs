@@ -18,6 +18,8 @@ use crate::plan::Plan;
 use crate::settings::Settings;
 use crate::time::{TICK, Time};
 
+/// Returns the requests that have caused an oversale, a failed `--verify` or a stuck lock.
+/// `None` if the run has no such failure, or if its cause is not found.
 /// Without `may_replay`, it takes the likeliest suspect.
 pub fn collision(
     runner: &dyn Runner,
@@ -38,6 +40,7 @@ pub fn collision(
         return stuck_lock(&findings.verdict, settings, log);
     }
     suspects.retain(|it| !it.second.write.is_of_shop);
+    // Rounds need no replay: `rounds::confirm` has already ended the run at the harmful round.
     if !log.rounds.played.is_empty() || !may_replay {
         return without_replay(&suspects, settings, log);
     }
@@ -71,18 +74,9 @@ fn by_replays(runner: &dyn Runner, suspects: &[Pair<'_>], log: &Log) -> Option<C
     let replays = Replays { runner, log };
     let mut all = commits(log);
     all.dedup_by_key(|(_, commit)| commit.done);
-    let times = Vec::from_iter(all.iter().filter_map(|(_, commit)| commit.done));
-    if let Some((place, _)) = replays.first_wrong(&Vec::from_iter(suspects.iter().map(Pair::ends)))
-    {
-        let first = suspects[place];
-        let same = suspects[place..].iter().take_while(|it| it.ends() == first.ends());
-        let pair = *same.min_by_key(|it| it.rank()).unwrap_or(&first);
-        // A later end would let a copy begin the pair, if its last write has made it seem at work.
-        // The two ticks are a safety margin after that commit.
-        let last = times.iter().rfind(|it| **it < pair.begins()).map(|it| *it + 2 * TICK);
-        if replays.is_right_before(last.unwrap_or(pair.begins()).min(pair.begins())) {
-            return Some(Collision::of_pair(pair, settings, log));
-        }
+    let commit_times = Vec::from_iter(all.iter().filter_map(|(_, commit)| commit.done));
+    if let Some(pair) = replays.first_harmful_pair(suspects, &commit_times) {
+        return Some(Collision::of_pair(pair, settings, log));
     }
     if let Some(uneven) = without_replay(&[], settings, log) {
         return Some(uneven);
@@ -95,7 +89,8 @@ fn by_replays(runner: &dyn Runner, suspects: &[Pair<'_>], log: &Log) -> Option<C
     if !replays.is_right_before(first_write.sent) {
         return None;
     }
-    replays.first_wrong(&times).and_then(|(place, log)| Collision::of_commits(times[place], &log))
+    let (place, replayed) = replays.first_wrong(&commit_times)?;
+    Collision::of_commits(commit_times[place], &replayed)
 }
 
 /// Returns the first pair that has overwritten or doubled what `--verify` reads, if all such pairs
@@ -108,11 +103,15 @@ fn only_suspect<'l>(suspects: &[Pair<'l>], log: &Log) -> Option<Pair<'l>> {
         log.is_verified(second.write) && (is_whole || second.access.columns.iter().any(is_read))
     };
     let mut all = suspects.iter().filter(is_verified).filter(|it| it.is_decided_by_client());
-    let first = all.next().filter(|_| log.host.untouched.as_ref().is_none_or(|it| it.passed))?;
+    let first = all.next()?;
+    if log.host.untouched.as_ref().is_some_and(|it| !it.passed) {
+        return None;
+    }
     all.all(|it| it.second.write.request.statement == first.second.write.request.statement)
         .then_some(*first)
 }
 
+/// Returns the likeliest cause that the log shows by itself.
 /// The run without its last round has passed, so the cause lies in that round.
 fn without_replay(suspects: &[Pair<'_>], settings: &Settings, log: &Log) -> Option<Collision> {
     let played = log.rounds.played.last();
@@ -150,6 +149,24 @@ impl Replays<'_> {
         let plan = Plan { ends_at: Some(at), ..self.log.plan.clone() };
         let log = run_unless_stopped(self.runner, &plan).ok()??.log;
         Some(Replay { has_passed: log.verification.as_ref()?.passed, log })
+    }
+
+    /// Returns the first suspect after which the data is wrong, if the data is right before it.
+    fn first_harmful_pair<'l>(
+        &self,
+        suspects: &[Pair<'l>],
+        commit_times: &[SimTime],
+    ) -> Option<Pair<'l>> {
+        let (place, _) = self.first_wrong(&Vec::from_iter(suspects.iter().map(Pair::ends)))?;
+        let first = suspects[place];
+        let with_same_end = suspects[place..].iter().take_while(|it| it.ends() == first.ends());
+        let pair = *with_same_end.min_by_key(|it| it.rank()).unwrap_or(&first);
+        let begins_at = pair.begins();
+        // A later end would let a copy begin the pair, if its last write has made it seem at work.
+        // The two ticks are a safety margin after that commit.
+        let last_commit_at = commit_times.iter().rfind(|it| **it < begins_at);
+        let replay_ends_at = last_commit_at.map_or(begins_at, |it| (*it + 2 * TICK).min(begins_at));
+        self.is_right_before(replay_ends_at).then_some(pair)
     }
 
     fn is_right_before(&self, at: SimTime) -> bool {

@@ -150,6 +150,7 @@ pub fn probe_cases(player: &mut Player<'_>, rows: &[Row], limits: &Limits) -> Re
     Ok(())
 }
 
+/// Returns the limits without the faults that need no attempts. `None` if no fault does.
 /// A long cut and a large clock step do their harm at the timers of a lease.
 /// Only the holds show these.
 fn left(rows: &[Row], limits: &Limits, first: &Judged) -> Option<Limits> {

@@ -152,6 +152,7 @@ fn descend(runs: &mut Runs<'_>, rows: &[Row], goal: Goal) -> Result<(), RunError
     }
 }
 
+/// Tries sizes between `survived` and `broke`. The results go to `runs`.
 fn bisect(
     runs: &mut Runs<'_>,
     goal: Goal,
@@ -159,14 +160,14 @@ fn bisect(
     broke: Duration,
     attempts: impl Fn(Duration) -> Vec<Attempt>,
 ) -> Result<(), RunError> {
-    let mut failure = Ok(());
+    let mut outcome = Ok(());
     narrow(survived, broke, |size| {
         let size = Duration::from_millis(millis(size));
         let before = runs.part.tried.len();
-        if failure.is_ok() && !size.is_zero() {
-            failure = runs.make(attempts(size));
+        if outcome.is_ok() && !size.is_zero() {
+            outcome = runs.make(attempts(size));
         }
         runs.part.tried[before..].iter().any(|it| it.shows(goal))
     });
-    failure
+    outcome
 }

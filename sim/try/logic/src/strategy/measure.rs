@@ -115,11 +115,11 @@ pub fn is_scheduled(steps: &[Step], copies: usize) -> bool {
     let mut last = BTreeMap::new();
     let mut rests = Vec::new();
     for step in steps.iter().filter(|it| !it.kind.request.is_ping) {
-        let before = last
-            .insert(step.copy, step)
-            .filter(|it| step.at > it.at + EVERYDAY && it.kind.state != State::Holding);
-        let rest = before.map(|it| Rest { from: it.at, until: step.at });
-        rests.extend(rest.filter(|_| step.follows_timer));
+        let Some(before) = last.insert(step.copy, step) else { continue };
+        let has_rested = step.at > before.at + EVERYDAY && before.kind.state != State::Holding;
+        if has_rested && step.follows_timer {
+            rests.push(Rest { from: before.at, until: step.at });
+        }
     }
     // The work of a holder is a rest too, if no line shows it. Only that copy wakes up after it.
     let mut ticks = Vec::from_iter(rests.chunk_by(|one, next| next.until <= one.until + HANDOVER));

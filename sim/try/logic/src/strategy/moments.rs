@@ -153,14 +153,9 @@ fn recurring<'s>(steps: &[&'s Step], writes: Option<&Writes>) -> Vec<&'s Step> {
             kept.insert(&kind.request);
         }
     }
-    // A library loads each script when it first needs it.
-    // Only some programs load one in most of their holds.
-    let loads = steps.iter().filter(|it| it.kind.request.loads_script && it.own_grants > 1);
-    let holds_with_load = BTreeSet::from_iter(loads.map(|it| (it.copy, it.own_grants))).len();
-    let holds =
-        steps.iter().filter(|it| it.kind.phase == Phase::Start && it.own_grants > 1).count();
-    let loads_in_most_holds = 2 * holds_with_load > holds;
-    kept.retain(|it| loads_in_most_holds || !it.loads_script);
+    if !loads_scripts_in_most_holds(steps) {
+        kept.retain(|it| !it.loads_script);
+    }
     let is_once = steps.iter().all(|it| it.own_grants <= 1);
     let is_late_wait = |it: &Step| it.kind.is_queued && it.follows_timer;
     // The answer that a script is unknown belongs to its load.
@@ -174,6 +169,16 @@ fn recurring<'s>(steps: &[&'s Step], writes: Option<&Writes>) -> Vec<&'s Step> {
     }));
     all.reverse();
     all
+}
+
+/// A library loads each script when it first needs it.
+/// Only some programs load one in most of their holds.
+fn loads_scripts_in_most_holds(steps: &[&Step]) -> bool {
+    let loads = steps.iter().filter(|it| it.kind.request.loads_script && it.own_grants > 1);
+    let holds_with_load = BTreeSet::from_iter(loads.map(|it| (it.copy, it.own_grants))).len();
+    let holds =
+        steps.iter().filter(|it| it.kind.phase == Phase::Start && it.own_grants > 1).count();
+    2 * holds_with_load > holds
 }
 
 /// Returns the kinds without those that only follow another command in a pipeline, such as the
@@ -282,8 +287,9 @@ fn before_keepalive(log: &Log, moments: &[Moment]) -> Option<Moment> {
 /// fencepost does not read the answers of a real server, so it aims at the copy whose turn has
 /// come.
 fn before_grant(steps: &[Step], moments: &[Moment]) -> Vec<Moment> {
-    let grants = (0..steps.len()).filter(|it| steps[*it].kind.phase == Phase::Start);
-    let answers = grants.filter_map(|at| steps[..at].iter().rfind(|it| it.copy == steps[at].copy));
+    let grant_places = (0..steps.len()).filter(|it| steps[*it].kind.phase == Phase::Start);
+    let answers = grant_places
+        .filter_map(|place| steps[..place].iter().rfind(|it| it.copy == steps[place].copy));
     let granting: BTreeSet<&Kind> = answers
         .filter(|it| {
             it.is_next && it.kind.phase == Phase::Coming && it.kind.request.statement.is_some()

@@ -27,6 +27,7 @@ const LENGTHS: u32 = 8;
 /// These lengths differ by one part in so many, so that each meets another phase of the reconnects.
 const LENGTH_PARTS: u32 = 50;
 
+/// Returns the untried variants of the attempts that have nearly done harm.
 pub fn attempts(tried: &[FaultResult], baseline: &Baseline) -> Vec<Attempt> {
     let all: Vec<Attempt> = match tried.iter().map(FaultResult::level).max() {
         // Nothing protects the data, so some moment may lose it.
@@ -73,9 +74,12 @@ pub fn stalled(made: &[AttemptRecord]) -> impl Iterator<Item = Attempt> {
 /// Only then do two holders have the same one.
 pub fn in_first_hold(tried: &[FaultResult], baseline: &Baseline) -> Vec<Attempt> {
     let has_only_overlaps = tried.iter().map(FaultResult::level).max() == Some(Level::Overlaps);
+    if !has_only_overlaps || baseline.has_unfenced_order || baseline.facts.has_sessions {
+        return Vec::new();
+    }
     let overlaps = tried.iter().filter(|it| it.level() == Level::Overlaps).map(|it| &it.attempt);
     let mut all: Vec<Attempt> = Vec::new();
-    for attempt in overlaps.filter(|it| it.hits_servers() && !baseline.facts.has_sessions) {
+    for attempt in overlaps.filter(|it| it.hits_servers()) {
         // The holder has its token after the last answer of its server.
         let moments = moments_of(baseline, &attempt.row).filter(|it| {
             it.kind.state == State::Holding && !it.kind.is_renewal && it.kind.phase == Phase::Coming
@@ -86,7 +90,7 @@ pub fn in_first_hold(tried: &[FaultResult], baseline: &Baseline) -> Vec<Attempt>
             }
         }
     }
-    all.truncate(if has_only_overlaps && !baseline.has_unfenced_order { MOST_FAULTS } else { 0 });
+    all.truncate(MOST_FAULTS);
     all
 }
 

@@ -90,20 +90,20 @@ pub fn replay(runner: &dyn Runner, plan: &Plan) -> Result<Answer, RunError> {
     }
     let run = Arc::new(run);
     let mut answer = Answer::of(run.clone(), settings);
+    if run.findings.has_failed {
+        return Ok(answer);
+    }
     let log = &run.log;
     let attempts = log.plan.attempts().iter().enumerate();
     // The run of the failure has ended before the others.
-    for (entry, attempt) in
-        attempts.filter(|(_, it)| it.began_after.is_some() && !run.findings.has_failed)
-    {
+    for (entry, attempt) in attempts.filter(|(_, it)| it.began_after.is_some()) {
         answer.doubts.extend(match log.made.iter().rfind(|it| it.entry == entry) {
             Some(made) if made.has_target() => weakness(made, settings, log),
             _ => Some(never_came(attempt)),
         });
     }
     let is_timed = |it: &&Attempt| it.began_after.is_some() && !it.moment.delay.is_zero();
-    if let Some(timed) = plan.attempts().iter().rfind(is_timed).filter(|_| !run.findings.has_failed)
-    {
+    if let Some(timed) = plan.attempts().iter().rfind(is_timed) {
         answer = at_all_moments(runner, plan, timed, answer)?;
     }
     Ok(say_if_gone(answer, runner))
@@ -140,7 +140,11 @@ fn in_rounds(runner: &dyn Runner, plan: &Plan) -> Result<Answer, RunError> {
         Survey::Failed(run) => return Ok(answer(*run)),
         Survey::NoJobs => return Ok(Answer { doubts: vec![no_rounds()], ..calm()? }),
     };
-    let same = match plan.rounds().map(|it| player.replay(it)).transpose()?.flatten().map(answer) {
+    let replayed = match plan.rounds() {
+        Some(saved) => player.replay(saved)?,
+        None => None,
+    };
+    let same = match replayed.map(answer) {
         Some(same) if same.run.findings.has_failed => return Ok(same),
         same => same,
     };
@@ -182,6 +186,7 @@ fn no_rounds() -> Doubt {
     )
 }
 
+/// Returns the plan with its writes measured again, if the saved ones are outdated.
 /// A fix may change the writes by which the plan knows an order.
 /// The copies then only seem to have stopped.
 fn with_new_writes(runner: &dyn Runner, log: &Log) -> Result<Option<Plan>, RunError> {
@@ -227,11 +232,13 @@ fn at_all_moments(
     Ok(failure.unwrap_or(Answer { doubts, ..passed }))
 }
 
+/// Returns why the pass of an attempt says little. `None` if it counts.
 fn weakness(made: &AttemptRecord, settings: &Settings, log: &Log) -> Option<Doubt> {
     // A fix may change the writes by which the plan knows an order.
     // So any write shows that the copies go on.
-    let over = made.began + made.attempt.moment.delay + made.size;
-    let has_written = log.steps.iter().any(|it| it.at > over && it.is(Phase::Sent, Purpose::Write));
+    let over_at = made.began + made.attempt.moment.delay + made.size;
+    let has_written =
+        log.steps.iter().any(|it| it.at > over_at && it.is(Phase::Sent, Purpose::Write));
     let has_recovered = made.aftermath.is_settled || has_written || made.attempt.pairs.is_some();
     let is_weak = made.aftermath.near_miss.is_some() || !has_recovered;
     is_weak.then(|| doubt_of(made, settings, log)).flatten()

@@ -82,7 +82,7 @@ impl Runs<'_> {
                 self.part.tried.push(FaultResult::unmade(left.swap_remove(0), run, baseline));
                 break;
             }
-            let sharper = self.with_rival_at_risk(&run.log);
+            let at_risk = self.with_rival_at_risk(&run.log);
             let room = if self.may_stall { MOST_STALLS - stalls } else { 0 };
             let stalled = Vec::from_iter(near_misses::stalled(&run.log.made).take(room));
             stalls += stalled.len();
@@ -91,7 +91,7 @@ impl Runs<'_> {
             let made = left.extract_if(.., |_| places.next().is_some_and(|it| done.contains(&it)));
             self.progress.finish(&Vec::from_iter(made));
             left.splice(..0, stalled);
-            for attempt in sharper {
+            for attempt in at_risk {
                 if repeated.len() < MOST_AT_RISK && !repeated.contains(&attempt) {
                     repeated.push(attempt.clone());
                     left.insert(0, attempt);
@@ -153,9 +153,11 @@ impl Runs<'_> {
     /// Returns the near misses again, each with a rival that comes at the worst time.
     fn with_rival_at_risk(&self, log: &Log) -> Vec<Attempt> {
         // The session of a killed rival would keep the lock from the new one.
+        if self.baseline.may_have_sessions() {
+            return Vec::new();
+        }
         let missed = log.made.iter().filter(|made| {
-            !self.baseline.may_have_sessions()
-                && made.aftermath.near_miss.is_some_and(NearMiss::needs_rival)
+            made.aftermath.near_miss.is_some_and(NearMiss::needs_rival)
                 && made.attempt.new_rival != Some(Arrival::AtRisk)
         });
         missed
@@ -169,7 +171,9 @@ impl Runs<'_> {
         let before = self.part.tried.len();
         let stock = self.first.stock;
         let run = self.run(&[attempt], None, Setup { stock, times_rivals: false, shift: 0 })?;
-        run.map(|it| self.take(it));
+        if let Some(run) = run {
+            self.take(run);
+        }
         Ok(self.part.tried.drain(before..).rev().max_by_key(FaultResult::level))
     }
 
@@ -257,10 +261,14 @@ impl Runs<'_> {
                 continue;
             }
             done.insert(made.entry);
-            tried.doubt = is_open.then(|| doubt_of(made, settings, &run.log)).flatten();
+            if is_open {
+                tried.doubt = doubt_of(made, settings, &run.log);
+            }
             tried.run = (!self.is_whole && !tried.kinds.is_empty()).then(|| run.clone());
             let has_lost = tried.has_lost_data();
-            self.part.tried.extend((made.has_target() || !tried.kinds.is_empty()).then_some(tried));
+            if made.has_target() || !tried.kinds.is_empty() {
+                self.part.tried.push(tried);
+            }
             // The program may stay broken, and the later faults would get the blame.
             if has_lost {
                 break;

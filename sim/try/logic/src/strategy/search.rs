@@ -132,7 +132,10 @@ impl<'s> Search<'s> {
                 None => self.parts.push(part),
             }
         }
-        self.parts.iter_mut().take(1).for_each(|it| it.runs += runs);
+        // The summary adds up the runs of all parts, so any part can have these.
+        if let Some(part) = self.parts.first_mut() {
+            part.runs += runs;
+        }
     }
 
     /// Lets two copies send each write together, for all orders of a run.
@@ -281,6 +284,7 @@ impl<'s> Search<'s> {
         attempts
     }
 
+    /// Tries the sums of faults. It takes the results of `made` if that has the same attempts.
     fn add_sums(&mut self, by_name: &[&[Row]], made: Option<Sums>) -> Result<(), RunError> {
         if self.limits.never.contains(ALL_LIMITS.name) || self.is_decided(Group::Everyday) {
             return Ok(());
@@ -332,31 +336,27 @@ pub const fn can_try(row: &Row) -> bool {
 
 /// Returns why no fault can be tried after this run without faults.
 fn obstacle(Judged { log, findings }: &Judged, baseline: &Baseline) -> Option<Doubt> {
-    let real = (log.span.time == Time::Real).then(|| {
-        doubt(
+    if let Some(first) = findings.doubts.first() {
+        return Some(first.clone());
+    }
+    if log.span.time == Time::Real {
+        return Some(doubt(
             "The faults at the program's messages need virtual time.",
             "Run the database inside the run, as with `--with postgres`, or name faults with `--faults`.",
-        )
-    });
+        ));
+    }
+    if log.plan.reading.infers_jobs && baseline.writes.is_none() {
+        return Some(doubt(
+            "fencepost saw neither a lock nor a write. It reads SQL and HTTP/1 without TLS.",
+            "Print `fencepost: acquired` and `fencepost: released`, and let `--setup` leave work to do.",
+        ));
+    }
     let has_ended =
         log.span.end == End::AllEnded && log.steps.last().is_some_and(|it| it.grants < 2);
-    let once = has_ended.then(|| {
+    (has_ended && !baseline.facts.is_role).then(|| {
         doubt(
             "Only one copy got the lock. The others ended, so no rival could come during a fault.",
             "Run the job in a loop under test.",
         )
-    });
-    let unread = (log.plan.reading.infers_jobs && baseline.writes.is_none()).then(|| {
-        doubt(
-            "fencepost saw neither a lock nor a write. It reads SQL and HTTP/1 without TLS.",
-            "Print `fencepost: acquired` and `fencepost: released`, and let `--setup` leave work to do.",
-        )
-    });
-    findings
-        .doubts
-        .first()
-        .cloned()
-        .or(real)
-        .or(unread)
-        .or(once.filter(|_| !baseline.facts.is_role))
+    })
 }

@@ -119,10 +119,11 @@ fn clock_step(mut attempt: Attempt, size: Duration, baseline: &Baseline) -> Atte
 /// The copy has to hold the lock again by that time.
 fn at_earlier_timer(row: &Row, size: Duration, baseline: &Baseline) -> Option<Attempt> {
     let is_of_server = is_of_clock(row.act) && row.target == Target::Master;
+    let lease = baseline.real_lease?;
     // The session of a killed rival would keep the lock from the new one.
-    let lease = baseline
-        .real_lease
-        .filter(|_| is_of_server && size > EVERYDAY && !baseline.may_have_sessions())?;
+    if !is_of_server || size <= EVERYDAY || baseline.may_have_sessions() {
+        return None;
+    }
     // A sixth of a hold is a rough choice for "just before".
     let moment = grant(row, baseline)?.later_by(at_tick(lease - baseline.hold.min(lease) / 6));
     Some(Attempt { new_rival: Some(Arrival::AtFault), ..Attempt::new(row, Some(size), &moment) })

@@ -62,6 +62,7 @@ pub fn case_names() -> Vec<&'static str> {
 }
 
 impl Scope {
+    /// Returns limits that also rule out the faults outside of this scope.
     fn narrow(&self, mut limits: Limits) -> Limits {
         if let Self::Cases(names) = self {
             limits.never.extend(table::ROWS.iter().map(|row| row.name));
@@ -71,7 +72,9 @@ impl Scope {
                 !(names.contains(name) || has_kill && *name == table::HOLDER_KILLED.name)
             });
         }
-        limits.never.extend((*self != Self::All).then_some(ALL_LIMITS.name));
+        if *self != Self::All {
+            limits.never.insert(ALL_LIMITS.name);
+        }
         limits
     }
 }
@@ -237,7 +240,8 @@ fn worst_of(mut all: Vec<Answer>) -> Answer {
         Some(_) => all.iter().position(is_worst),
         None => all.iter().rposition(is_worst),
     };
-    let least = first_failure.filter(|it| Some(*it) < place).map(|it| match rank(&all[it]) {
+    let lesser_failure = first_failure.filter(|it| Some(*it) < place);
+    let lesser_causes = lesser_failure.map(|it| match rank(&all[it]) {
         // The first run has no faults, and the worse failure does need one.
         (_, Level::Overlaps) if it == 0 => {
             vec!["The copies overlap even without a fault.".to_owned()]
@@ -245,7 +249,7 @@ fn worst_of(mut all: Vec<Answer>) -> Answer {
         _ => all[it].causes.clone(),
     });
     let mut shown = all.swap_remove(place.unwrap_or_default());
-    shown.causes.splice(0..0, least.unwrap_or_default());
+    shown.causes.splice(0..0, lesser_causes.unwrap_or_default());
     shown
 }
 
@@ -312,15 +316,14 @@ fn pauses_until_rival(search: &Search<'_>, most: Duration) -> Result<CaseResults
 }
 
 /// Returns a run with the worst of these results, and with as little of a fault as that needs.
+/// `None` if no result has a violation, or if the worst one has not kept its run.
 pub fn smallest(
     search: &Search<'_>,
     mut all: Vec<&FaultResult>,
 ) -> Result<Option<Answer>, RunError> {
     all.retain(|it| !it.kinds.is_empty());
-    let Some((worst, run)) = worst(all.iter().copied()).and_then(|it| Some((it, it.run.clone()?)))
-    else {
-        return Ok(None);
-    };
+    let Some(worst) = worst(all.iter().copied()) else { return Ok(None) };
+    let Some(run) = worst.run.clone() else { return Ok(None) };
     // The rounds have found their smallest run already.
     if run.log.plan.rounds().is_some() {
         return Ok(Some(Answer {
@@ -342,18 +345,22 @@ pub fn smallest(
     Ok(Some(Answer { doubts: Vec::new(), ..Answer::of(run, search.runner.settings()) }))
 }
 
-/// Returns the plans with only this attempt and the user's stock, the smaller fault first.
-/// Its rivals come as before.
-fn alone(FaultResult { attempt, size, plan, .. }: &FaultResult, first: &Plan) -> Vec<Plan> {
+/// Returns the plans with only the attempt of a failure, the smaller fault first.
+/// They have the user's stock, as `without_faults` has. The rivals come as in the failed run.
+fn alone(failure: &FaultResult, without_faults: &Plan) -> Vec<Plan> {
+    let FaultResult { attempt, size: reached_size, plan, .. } = failure;
     let Some(series) = plan.as_ref().and_then(|it| it.series()) else { return Vec::new() };
     let is_single =
         attempt.cut.is_zero() && attempt.slow == Sum::default() && attempt.until == Until::Size;
-    let may_be_smaller =
-        is_single && table::has_margin(&attempt.row) && SMALL < *size && *size <= EVERYDAY;
+    let may_be_smaller = is_single
+        && table::has_margin(&attempt.row)
+        && SMALL < *reached_size
+        && *reached_size <= EVERYDAY;
     let with_size = |size| {
         let attempts = vec![Attempt { size, ..attempt.clone() }];
         let baseline = series.baseline.clone();
-        first.with(Faults::AtMoments(Series { attempts, most: None, baseline, ..*series }))
+        without_faults.with(Faults::AtMoments(Series { attempts, most: None, baseline, ..*series }))
     };
-    may_be_smaller.then_some(Some(SMALL)).into_iter().chain([attempt.size]).map(with_size).collect()
+    let as_planned = with_size(attempt.size);
+    if may_be_smaller { vec![with_size(Some(SMALL)), as_planned] } else { vec![as_planned] }
 }

@@ -21,6 +21,8 @@ pub struct Held {
     pub is_of_rows: bool,
 }
 
+/// Returns the holds that the history notes, and the locks of rows.
+/// If it notes none, all holds come from the requests.
 pub fn locks(settings: &Settings, log: &Log) -> Vec<Held> {
     let mut all = noted(settings, log);
     let has_noted = !all.is_empty();
@@ -28,10 +30,10 @@ pub fn locks(settings: &Settings, log: &Log) -> Vec<Held> {
     let exchanges = &log.traffic.exchanges;
     for (place, taking) in exchanges.iter().enumerate().filter(|(_, it)| it.is_granted()) {
         let is_of_rows = taking.locks_rows();
-        let Some(name) = asked(taking, Role::Take, &roles).filter(|_| is_of_rows || !has_noted)
-        else {
+        if has_noted && !is_of_rows {
             continue;
-        };
+        }
+        let Some(name) = asked(taking, Role::Take, &roles) else { continue };
         let is_for = |it: &Exchange, role| asked(it, role, &roles).as_ref() == Some(&name);
         let ends = |later: &&Exchange| match taking.ends_with_transaction() {
             true => {
@@ -45,8 +47,8 @@ pub fn locks(settings: &Settings, log: &Log) -> Vec<Held> {
             }
         };
         // Outside of a transaction, the lock of a transaction ends with its own statement.
-        let end =
-            exchanges[place + usize::from(!taking.ends_with_transaction())..].iter().find(ends);
+        let earliest_end = if taking.ends_with_transaction() { place } else { place + 1 };
+        let end = exchanges[earliest_end..].iter().find(ends);
         all.push(Held {
             copy: taking.copy,
             from: done(taking),
@@ -108,8 +110,10 @@ fn noted(settings: &Settings, log: &Log) -> Vec<Held> {
 
 /// Returns the name of the lock, if a request has this role for one.
 pub fn asked(exchange: &Exchange, role: Role, roles: &Roles) -> Option<String> {
-    let request =
-        Some(&exchange.request).filter(|it| roles.of(it) == role && !lacks_row(exchange))?;
+    let request = &exchange.request;
+    if roles.of(request) != role || lacks_row(exchange) {
+        return None;
+    }
     // A shared lock keeps no copy from reading the same value.
     let text = request.text.to_lowercase();
     if ["_shared(", "for share", "for key share", "in share mode"]

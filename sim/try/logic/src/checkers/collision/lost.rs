@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ptr;
 use std::time::Duration;
 
-use fencepost_faults::FaultKind;
+use fencepost_faults::{Action, Fault, FaultKind};
 use fencepost_protocols::Ttl;
 use fencepost_search::table::{EVERYDAY, SERVER_DOWN, SIGTERM};
 
@@ -34,7 +34,6 @@ pub struct Blame<'l> {
 pub fn blame<'l>(pair: Pair<'l>, all: &[Held], log: &'l Log) -> Option<Blame<'l>> {
     let Pair { first, second } = pair;
     let case = Case { log, roles: log.roles() };
-    let plain = |cause, update| Some(Blame { cause, update, shown: Vec::new() });
     if let Some(found) = [second, first]
         .into_iter()
         .find_map(|it| case.autocommit(it).or_else(|| case.failed_acquire(it, pair, all)))
@@ -43,23 +42,23 @@ pub fn blame<'l>(pair: Pair<'l>, all: &[Held], log: &'l Log) -> Option<Blame<'l>
     }
     for (update, rival) in [(first, second), (second, first)] {
         if case.has_released_at_sigterm(update, rival, all) {
-            return plain(mistake::RELEASE_AT_SIGTERM, update);
+            return Some(plain(mistake::RELEASE_AT_SIGTERM, update));
         }
     }
-    let mut sides = match (lock_of(&first, &second, all), lock_of(&second, &first, all)) {
+    let sides = match (lock_of(&first, &second, all), lock_of(&second, &first, all)) {
         (None, None)
             if may_have_unseen_lock(&[case.job(first), case.job(second)].concat(), log) =>
         {
             return None;
         }
-        (None, None) => return plain(mistake::NO_LOCK, second),
+        (None, None) => return Some(plain(mistake::NO_LOCK, second)),
         (Some(one), Some(other)) if one.name == other.name => [(first, one), (second, other)],
         (Some(_), Some(_)) if case.changes_several_rows(second) => {
-            return plain(mistake::ROW_WITHOUT_LOCK, second);
+            return Some(plain(mistake::ROW_WITHOUT_LOCK, second));
         }
         (Some(one), Some(other)) => {
-            return plain(mistake::DIFFERENT_LOCKS, second)
-                .filter(|_| !one.is_of_rows && !other.is_of_rows);
+            let has_row_lock = one.is_of_rows || other.is_of_rows;
+            return (!has_row_lock).then(|| plain(mistake::DIFFERENT_LOCKS, second));
         }
         // Only a copy's own lines, or its whole request, show that it has not even asked for the
         // lock.
@@ -69,9 +68,19 @@ pub fn blame<'l>(pair: Pair<'l>, all: &[Held], log: &'l Log) -> Option<Blame<'l>
                 || !log.traffic.calls.is_empty() && !may_have_unseen_lock(&case.job(bare), log);
             return case
                 .after_release(bare)
-                .or(plain(mistake::NO_LOCK, bare).filter(|_| is_certain));
+                .or_else(|| is_certain.then(|| plain(mistake::NO_LOCK, bare)));
         }
     };
+    blame_under_same_lock(sides, all, &case)
+}
+
+/// Returns the mistake of two updates that have both had the same lock. `None` if none fits.
+fn blame_under_same_lock<'l>(
+    mut sides: [(Update<'l>, &Held); 2],
+    all: &[Held],
+    case: &Case<'l>,
+) -> Option<Blame<'l>> {
+    let log = case.log;
     if sides.iter().any(|(update, lock)| second_hold(update, lock, all).is_some()) {
         return None;
     }
@@ -79,21 +88,26 @@ pub fn blame<'l>(pair: Pair<'l>, all: &[Held], log: &'l Log) -> Option<Blame<'l>
     let [(holder, held), (next, taken)] = sides;
     // A copy may print its line late.
     if done(next.read) < taken.from && log.lock.granted_reader.is_none() {
-        return plain(mistake::READ_BEFORE_LOCK, next);
+        return Some(plain(mistake::READ_BEFORE_LOCK, next));
     }
     if done(next.read) > holder.committed() {
-        return plain(mistake::OLD_SNAPSHOT, next)
-            .filter(|_| next.snapshot.is_some_and(|it| it.sent < taken.from));
+        let has_old_snapshot = next.snapshot.is_some_and(|it| it.sent < taken.from);
+        return has_old_snapshot.then(|| plain(mistake::OLD_SNAPSHOT, next));
     }
     if held.is_released && held.until <= holder.commit.sent && held.until <= taken.from {
-        return plain(mistake::EARLY_RELEASE, holder);
+        return Some(plain(mistake::EARLY_RELEASE, holder));
     }
     if let Some(found) = [next, holder].into_iter().find_map(|it| case.without_majority(it)) {
         return Some(found);
     }
     let of_rival =
         case.foreign_release(next, held, taken).or_else(|| case.looks_first(holder, next, held));
-    of_rival.or_else(|| plain(case.loss_of_lock(holder, held, taken)?, holder))
+    of_rival.or_else(|| Some(plain(case.loss_of_lock(holder, held, taken)?, holder)))
+}
+
+/// Returns a blame that needs no further requests to show it.
+const fn plain(cause: Cause, update: Update<'_>) -> Blame<'_> {
+    Blame { cause, update, shown: Vec::new() }
 }
 
 struct Case<'l> {
@@ -124,6 +138,7 @@ impl<'l> Case<'l> {
         all
     }
 
+    /// Finds a job whose lock has ended with its own statement, since no transaction was open.
     fn autocommit(&self, update: Update<'l>) -> Option<Blame<'l>> {
         let take =
             self.job(update).into_iter().rfind(|it| self.roles.of(&it.request) == Role::Take)?;
@@ -225,28 +240,30 @@ impl<'l> Case<'l> {
 
     /// Finds a look at the lock that was out of date when its copy took the lock.
     fn looks_first(&self, holder: Update<'l>, next: Update<'l>, held: &Held) -> Option<Blame<'l>> {
-        let look = |update| {
-            let job = self.job(update);
-            let takes = |it: &Exchange| {
-                it.request.may_write()
-                    && asked(it, Role::Take, &self.roles)
-                        .is_some_and(|it| it == held.name || self.log.observations.lines.has_any)
-            };
-            let (take, earlier) = job[..=job.iter().rposition(|it| takes(it))?].split_last()?;
-            let place = &take.request.accesses.first()?.place;
-            earlier
-                .iter()
-                .rev()
-                .take_while(|it| !takes(it))
-                .find(|it| it.request.accesses.iter().any(|it| !it.is_write && it.place == *place))
-                .copied()
-        };
-        let late = look(next).filter(|it| done(it) <= held.from)?;
+        let late = self.look_before_take(next, held).filter(|it| done(it) <= held.from)?;
         Some(Blame {
             cause: mistake::LOOK_THEN_TAKE,
             update: next,
-            shown: look(holder).into_iter().chain([late]).collect(),
+            shown: self.look_before_take(holder, held).into_iter().chain([late]).collect(),
         })
+    }
+
+    /// Returns the job's read of the lock before the last write with which it has asked for it.
+    fn look_before_take(&self, update: Update<'l>, held: &Held) -> Option<&'l Exchange> {
+        let job = self.job(update);
+        let takes = |it: &Exchange| {
+            it.request.may_write()
+                && asked(it, Role::Take, &self.roles)
+                    .is_some_and(|it| it == held.name || self.log.observations.lines.has_any)
+        };
+        let (take, earlier) = job[..=job.iter().rposition(|it| takes(it))?].split_last()?;
+        let place = &take.request.accesses.first()?.place;
+        earlier
+            .iter()
+            .rev()
+            .take_while(|it| !takes(it))
+            .find(|it| it.request.accesses.iter().any(|it| !it.is_write && it.place == *place))
+            .copied()
     }
 
     /// Finds the write with which a refused job has freed the holder's lock.
@@ -279,7 +296,8 @@ impl<'l> Case<'l> {
         })
     }
 
-    /// The server has given the lock to the next copy.
+    /// Returns the mistake of a holder whose lock the server has given to the next copy.
+    /// `None` if the holder may have had no grant, or if no expiry and no fault explains the loss.
     /// No lease outlasts a long delay, and a token cures no short lease.
     fn loss_of_lock(&self, holder: Update<'l>, held: &Held, taken: &Held) -> Option<Cause> {
         let log = self.log;
@@ -309,15 +327,8 @@ impl<'l> Case<'l> {
         if may_lack_grant || is_unexplained {
             return None;
         }
-        let is_delay =
-            |kind| matches!(kind, FaultKind::Pause | FaultKind::HoldMessage | FaultKind::Partition);
-        let is_everyday = log.plan.named().is_empty()
-            && faults.iter().all(|it| match it.action {
-                fencepost_faults::Action::ClockJump { by_nanos, .. } => {
-                    u128::from(by_nanos.unsigned_abs()) <= EVERYDAY.as_nanos()
-                }
-                _ => is_delay(it.kind()) && it.length.is_some_and(|it| it <= EVERYDAY),
-            });
+        let is_everyday =
+            log.plan.named().is_empty() && faults.iter().all(|it| is_everyday_fault(it));
         Some(match is_expired && (is_everyday || faults.is_empty()) {
             true => mistake::SHORT_LEASE,
             false if self.ignores_token(holder) => mistake::UNCHECKED_TOKEN,
@@ -347,5 +358,17 @@ impl<'l> Case<'l> {
             .filter(|it| self.roles.of(&it.request) == Role::Write)
             .map(|it| &it.request);
         has_token && !writes.any(|it| it.is_opaque() || is_token(&it.text))
+    }
+}
+
+/// Whether a fault is a clock step or a delay of at most [`EVERYDAY`].
+fn is_everyday_fault(fault: &Fault) -> bool {
+    let is_delay =
+        |kind| matches!(kind, FaultKind::Pause | FaultKind::HoldMessage | FaultKind::Partition);
+    match fault.action {
+        Action::ClockJump { by_nanos, .. } => {
+            u128::from(by_nanos.unsigned_abs()) <= EVERYDAY.as_nanos()
+        }
+        _ => is_delay(fault.kind()) && fault.length.is_some_and(|it| it <= EVERYDAY),
     }
 }

@@ -92,10 +92,13 @@ impl Collision {
     }
 }
 
+/// Returns the time by which a story sorts a request.
 /// A statement that has waited for a row runs after the commit that frees this row in the same
 /// instant.
 pub fn ran_at(exchange: &Exchange) -> SimTime {
-    done(exchange) + Duration::from_nanos((done(exchange) > exchange.sent + 2 * TICK).into())
+    let done_at = done(exchange);
+    let has_waited = done_at > exchange.sent + 2 * TICK;
+    if has_waited { done_at + Duration::from_nanos(1) } else { done_at }
 }
 
 /// Returns a request with its result.
@@ -152,6 +155,7 @@ pub fn side(exchange: &Exchange, log: &Log) -> String {
     }
 }
 
+/// Returns what a read has got, without secrets: the value of `column`, or else its first row.
 pub fn result(read: &Exchange, column: Option<&str>) -> String {
     let shown = |column: &str, value: &str| read.request.secrecy_of(column).shown(value).to_owned();
     let first_row = read.reply.as_ref().and_then(|it| Some((it.rows.first()?, &it.columns)));

@@ -184,22 +184,12 @@ fn summary(cause: Option<Cause>, blamed: Update<'_>, rival: Update<'_>) -> Strin
     }
 }
 
+/// Returns the rows of one update. `is_stale` marks its read as the one with the old value.
 fn events(update: Update<'_>, lock: Option<&Held>, is_stale: bool, log: &Log) -> Events {
     let mut all = Events::new();
     all.extend(update.snapshot.map(|it| (it.sent, format!("{} (snapshot)", short_read(it, None)))));
     all.extend(lock.map(|it| (it.from, format!("takes {}", lock_name(it)))));
-    let changed = update
-        .access
-        .columns
-        .iter()
-        .map(|(name, _)| name.as_str())
-        .filter(|name| differs(update, name));
-    let column = changed.min_by_key(|it| {
-        (
-            !log.host.verify_words.contains(*it),
-            value(update.read, it).is_some_and(|it| it == "NULL"),
-        )
-    });
+    let column = shown_column(update, log);
     let read = short_read(update.read, column);
     let mark = if is_stale { "   ← stale" } else { "" };
     if !update.is_blind() {
@@ -216,6 +206,23 @@ fn events(update: Update<'_>, lock: Option<&Held>, is_stale: bool, log: &Log) ->
     let release = lock.filter(|it| it.is_released && !it.is_of_rows);
     all.extend(release.map(|it| (it.until, format!("releases {}", lock_name(it)))));
     all
+}
+
+/// Returns the changed column that a story shows. It prefers one that `--verify` names, and then
+/// one that was not NULL. `None` if the update changes no column that it has read.
+fn shown_column<'l>(update: Update<'l>, log: &Log) -> Option<&'l str> {
+    let changed = update
+        .access
+        .columns
+        .iter()
+        .map(|(name, _)| name.as_str())
+        .filter(|name| differs(update, name));
+    changed.min_by_key(|it| {
+        (
+            !log.host.verify_words.contains(*it),
+            value(update.read, it).is_some_and(|it| it == "NULL"),
+        )
+    })
 }
 
 /// Returns the last write of each form that a copy has sent between `since` and its read.

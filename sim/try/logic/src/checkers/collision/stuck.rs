@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use fencepost_faults::Action;
-use fencepost_product::{Act, Target};
+use fencepost_product::{Act, Row, Target};
 use fencepost_protocols::Ttl;
 use fencepost_search::table::{NO_ANSWER, SERVER_DOWN, SIGTERM};
 use fencepost_world::SimTime;
@@ -19,6 +19,9 @@ use crate::log::{Exchange, Log};
 use crate::plan::{JobStep, Role, Roles};
 use crate::settings::Settings;
 use crate::time::size_in_words;
+
+/// A mistake, and the end of a sentence that says what the holder has done.
+type Explanation = (Cause, &'static str);
 
 /// What has happened to a lock since its last grant.
 struct Left<'l> {
@@ -228,19 +231,20 @@ impl<'l> Left<'l> {
     fn still_waits(&self, log: &Log) -> bool {
         let Some(call) = self.unanswered else { return false };
         let mut client = None;
-        let end = done(self.take) + self.waited;
-        !log.run.history.records().iter().take_while(|it| it.at < end).any(|record| {
+        let wait_ended_at = done(self.take) + self.waited;
+        for record in log.run.history.records().iter().take_while(|it| it.at < wait_ended_at) {
+            let is_of_client = client == Some(record.node);
             match record.event {
                 Event::Connecting { connection, .. } if connection == call.connection => {
                     client = Some(record.node);
-                    false
                 }
-                Event::Closed(connection) => {
-                    connection == call.connection && client == Some(record.node)
+                Event::Closed(connection) if connection == call.connection && is_of_client => {
+                    return false;
                 }
-                _ => false,
+                _ => {}
             }
-        })
+        }
+        true
     }
 
     /// Whether a reset has broken the lock's connection while it was idle. A release then fails
@@ -271,65 +275,122 @@ impl<'l> Left<'l> {
             || kinds.iter().any(|it| it.steps.windows(2).any(is_second_step))
     }
 
-    /// Returns the mistake, and what the holder has done.
+    /// Returns the mistake, and what the holder has done. The first mistake that fits counts.
+    /// It is `None` if none fits.
     fn cause(&self, log: &Log) -> (Option<Cause>, &'static str) {
-        let request = &self.take.request;
         let roles = log.roles();
-        let hit = last_fault(log)
-            .filter(|it| it.copy == self.take.copy && it.row.target == Target::Client)
-            .map(|it| it.row);
-        let is_dead = hit
-            .is_some_and(|it| matches!(it.act, Act::Kill | Act::PowerLoss) || !it.then.is_empty());
-        let ttl = request.accesses.first().and_then(|it| it.ttl);
-        let expires = matches!(ttl, Some(Ttl::After(it)) if it <= LONGEST_LEASE);
+        let found = self
+            .left_after_sigterm(log)
+            .or_else(|| self.missing_timeout(log))
+            .or_else(|| self.endless_renewal(log))
+            .or_else(|| self.missing_expiry(&roles, log))
+            .or_else(|| self.missing_release(&roles, log));
+        match found {
+            Some((cause, what)) => (Some(cause), what),
+            None => (None, "was the last to get the lock"),
+        }
+    }
+
+    fn left_after_sigterm(&self, log: &Log) -> Option<Explanation> {
+        if self.fault_of_holder(log) != Some(SIGTERM) {
+            return None;
+        }
+        Some(if killed_at(log).is_some() {
+            (mistake::KILLED_WITH_LOCK, "still had its lock when SIGKILL came")
+        } else {
+            (mistake::EXIT_WITH_LOCK, "ended after SIGTERM, and left its lock behind")
+        })
+    }
+
+    fn missing_timeout(&self, log: &Log) -> Option<Explanation> {
+        let has_no_other_fault = self.fault_of_holder(log).is_none_or(|it| it == NO_ANSWER);
+        let hangs = self.release.is_none() && has_no_other_fault && self.still_waits(log);
+        hangs.then_some((
+            mistake::NO_TIMEOUT,
+            "waited for an answer without end, and kept its lock meanwhile",
+        ))
+    }
+
+    fn endless_renewal(&self, log: &Log) -> Option<Explanation> {
+        let renewal = self.renewal?;
+        let is_of_other_job = self.is_holder_dead(log) || renewal.copy != self.take.copy;
+        if is_of_other_job {
+            Some((
+                mistake::RENEWED_BY_RIVALS,
+                "left its lock behind, and each refused request renewed it",
+            ))
+        } else if self.release.is_some() {
+            Some((mistake::ENDLESS_RENEWAL, "failed to release its lock, and went on renewing it"))
+        } else if self.may_have_hidden_release(log) {
+            Some((mistake::ENDLESS_RENEWAL, "went on renewing its lock after an error"))
+        } else {
+            None
+        }
+    }
+
+    fn missing_expiry(&self, roles: &Roles, log: &Log) -> Option<Explanation> {
+        let request = &self.take.request;
         let is_plain_command = !request.is_script() && !request.statement.is_sql();
         let has_no_hidden_expiry = self.waited >= LONGEST_LEASE
             || log.lock.last.expiry == Expiry::Never
             || is_plain_command;
-        let lacks_expiry =
-            request.may_write() && !expires && self.renewal.is_none() && has_no_hidden_expiry;
-        let releases_usually = roles.by_shape.values().any(|it| *it == Role::Release)
-            || request.statement.is_sql()
-            || expires && self.renewal.is_none();
-        let (cause, what) = match (self.renewal, self.release) {
-            _ if hit == Some(SIGTERM) && killed_at(log).is_some() => {
-                (mistake::KILLED_WITH_LOCK, "still had its lock when SIGKILL came")
-            }
-            _ if hit == Some(SIGTERM) => {
-                (mistake::EXIT_WITH_LOCK, "ended after SIGTERM, and left its lock behind")
-            }
-            (_, None) if hit.is_none_or(|it| it == NO_ANSWER) && self.still_waits(log) => (
-                mistake::NO_TIMEOUT,
-                "waited for an answer without end, and kept its lock meanwhile",
-            ),
-            (Some(renewal), _) if is_dead || renewal.copy != self.take.copy => (
-                mistake::RENEWED_BY_RIVALS,
-                "left its lock behind, and each refused request renewed it",
-            ),
-            (Some(_), Some(_)) => {
-                (mistake::ENDLESS_RENEWAL, "failed to release its lock, and went on renewing it")
-            }
-            (Some(_), None) if self.may_have_hidden_release(log) => {
-                (mistake::ENDLESS_RENEWAL, "went on renewing its lock after an error")
-            }
-            _ if lacks_expiry && ttl.is_none() && self.sets_expiry_later(&roles, log) => {
-                (mistake::LATE_EXPIRY, "took the lock, and did not get to set its expiry")
-            }
-            _ if lacks_expiry && hit.is_some() => {
-                (mistake::NO_EXPIRY, "left its lock behind, and that lock did not expire")
-            }
-            _ if is_dead && request.statement.is_sql() => (
+        let lacks_expiry = request.may_write()
+            && !self.has_lease()
+            && self.renewal.is_none()
+            && has_no_hidden_expiry;
+        if lacks_expiry && self.ttl().is_none() && self.sets_expiry_later(roles, log) {
+            Some((mistake::LATE_EXPIRY, "took the lock, and did not get to set its expiry"))
+        } else if lacks_expiry && self.fault_of_holder(log).is_some() {
+            Some((mistake::NO_EXPIRY, "left its lock behind, and that lock did not expire"))
+        } else if self.is_holder_dead(log) && request.statement.is_sql() {
+            Some((
                 mistake::SILENT_SESSION,
                 "went silent, and the server kept its session with the lock",
-            ),
-            (_, None) if self.take.ends_with_transaction() => {
-                (mistake::OPEN_TRANSACTION, "left its transaction open, and so kept its lock")
-            }
-            (_, None) if !is_dead && releases_usually => {
-                (mistake::SKIPPED_RELEASE, "never released its lock")
-            }
-            _ => return (None, "was the last to get the lock"),
-        };
-        (Some(cause), what)
+            ))
+        } else {
+            None
+        }
+    }
+
+    fn missing_release(&self, roles: &Roles, log: &Log) -> Option<Explanation> {
+        if self.release.is_some() {
+            return None;
+        }
+        if self.take.ends_with_transaction() {
+            return Some((
+                mistake::OPEN_TRANSACTION,
+                "left its transaction open, and so kept its lock",
+            ));
+        }
+        let has_known_release = roles.by_shape.values().any(|it| *it == Role::Release);
+        // `by_shape` has only writes, so it lacks the SQL that releases the lock of a session.
+        let may_have_unlisted_release = self.take.request.statement.is_sql();
+        let is_left_to_expire = self.has_lease() && self.renewal.is_none();
+        let is_release_expected =
+            has_known_release || may_have_unlisted_release || is_left_to_expire;
+        (!self.is_holder_dead(log) && is_release_expected)
+            .then_some((mistake::SKIPPED_RELEASE, "never released its lock"))
+    }
+
+    /// Returns the last fault of the run, if it has hit the holder itself.
+    fn fault_of_holder(&self, log: &Log) -> Option<Row> {
+        let hit = last_fault(log)?;
+        (hit.copy == self.take.copy && hit.row.target == Target::Client).then_some(hit.row)
+    }
+
+    fn is_holder_dead(&self, log: &Log) -> bool {
+        let Some(fault) = self.fault_of_holder(log) else { return false };
+        // In the table, only `Then::ClientKilled` follows a fault of a client.
+        let is_killed_afterwards = !fault.then.is_empty();
+        matches!(fault.act, Act::Kill | Act::PowerLoss) || is_killed_afterwards
+    }
+
+    fn ttl(&self) -> Option<Ttl> {
+        self.take.request.accesses.first()?.ttl
+    }
+
+    /// Whether the request for the lock sets an expiry that a run can wait for.
+    fn has_lease(&self) -> bool {
+        matches!(self.ttl(), Some(Ttl::After(it)) if it <= LONGEST_LEASE)
     }
 }

@@ -191,13 +191,13 @@ impl Collision {
     /// Returns the two jobs of a round in which no write was lost, repeated or left out.
     pub fn of_round(played: &Played, settings: &Settings, log: &Log) -> Option<Self> {
         let jobs = &log.rounds.jobs;
-        let rival = [false, true].into_iter().find_map(|it| {
-            let has_worked_meanwhile =
-                |it: &Job| it.work.is_some() && Some(it.began) <= played.healed;
+        let has_worked_meanwhile = |it: &Job| it.work.is_some() && Some(it.began) <= played.healed;
+        let likeliest_rival = |has_other_item: bool| {
             played
-                .rivals(jobs, it, played.ended)
+                .rivals(jobs, has_other_item, played.ended)
                 .min_by_key(|rival| (!has_worked_meanwhile(rival), rival.work.is_none()))
-        });
+        };
+        let rival = likeliest_rival(false).or_else(|| likeliest_rival(true));
         let job = &jobs.all[played.job?];
         let own = of_job(job, settings, log)?;
         let sides =
@@ -242,11 +242,15 @@ impl Collision {
         let (before, after): (Vec<&(&Exchange, &Exchange)>, Vec<_>) =
             own.partition(|(_, commit)| commit.sent <= begins);
         // Each whole order has each write once.
-        let half = &before[before.len() - before.len().checked_rem(order.len())?..];
+        let writes_left_over = before.len().checked_rem(order.len())?;
+        let half = &before[before.len() - writes_left_over..];
         let is_missing =
             |it: &Statement| half.iter().all(|(write, _)| write.request.statement != *it);
         let goes_on = after.first().is_some_and(|(write, _)| is_missing(&write.request.statement));
-        let (last, _) = half.last().filter(|_| !goes_on)?;
+        if goes_on {
+            return None;
+        }
+        let (last, _) = half.last()?;
         let mut events: Events = half
             .iter()
             .rev()

@@ -223,17 +223,13 @@ fn updates<'l>(
 ) -> Vec<Update<'l>> {
     let write = &log.traffic.exchanges[place];
     let mut all = Vec::<Update<'_>>::new();
-    let own = |until: usize| {
-        let earlier = log.traffic.exchanges[..until].iter().enumerate().rev();
-        earlier.filter(|(_, it)| it.copy == write.copy).take(MOST_EARLIER)
-    };
     let began = call_began(write, log).unwrap_or_default();
-    let job = own(place)
+    let job = earlier_of_copy(place, log)
         .take_while(|(_, earlier)| earlier.sent >= began && !ends_last_job(earlier, write));
     let written = write.request.accesses.iter().filter(|it| {
         it.is_write && (write.request.statement.is_sql() || !keys.contains(&*it.place))
     });
-    for (at, read) in job.filter(|(_, it)| it.has_succeeded()) {
+    for (read_place, read) in job.filter(|(_, it)| it.has_succeeded()) {
         let is_read =
             |written: &&Access| read.request.accesses.iter().any(|it| is_changed_by(it, written));
         for access in written.clone().filter(is_read) {
@@ -244,18 +240,8 @@ fn updates<'l>(
             if all.iter().any(is_known) {
                 continue;
             }
-            let is_open = |it: &Exchange| it.reply.as_ref().is_some_and(|it| it.is_in_transaction);
-            let before = own(at).map(|(_, it)| it).filter(|it| it.connection == read.connection);
-            let reads = before
-                .take_while(|it| is_open(it) && is_open(read))
-                .filter(|it| takes_snapshot(it));
-            all.push(Update {
-                read,
-                write,
-                access,
-                commit,
-                snapshot: reads.last().filter(|_| takes_snapshot(read)),
-            });
+            let snapshot = snapshot_before(read_place, log);
+            all.push(Update { read, write, access, commit, snapshot });
         }
     }
     if all.is_empty() {
@@ -272,6 +258,26 @@ fn updates<'l>(
     // partner.
     all.sort_by_key(|it| it.access.is_insert && it.read.request.accesses.len() > 1);
     all
+}
+
+/// Returns the requests that a copy has sent before its request at `place`, the latest first.
+fn earlier_of_copy(place: usize, log: &Log) -> impl Iterator<Item = (usize, &Exchange)> {
+    let copy = log.traffic.exchanges[place].copy;
+    let earlier = log.traffic.exchanges[..place].iter().enumerate().rev();
+    earlier.filter(move |(_, it)| it.copy == copy).take(MOST_EARLIER)
+}
+
+/// Returns the earlier request of a read's transaction that has taken its snapshot, if any has.
+fn snapshot_before(read_place: usize, log: &Log) -> Option<&Exchange> {
+    let read = &log.traffic.exchanges[read_place];
+    let is_in_transaction =
+        |it: &Exchange| it.reply.as_ref().is_some_and(|it| it.is_in_transaction);
+    if !is_in_transaction(read) || !takes_snapshot(read) {
+        return None;
+    }
+    let earlier = earlier_of_copy(read_place, log).map(|(_, it)| it);
+    let of_connection = earlier.filter(|it| it.connection == read.connection);
+    of_connection.take_while(|it| is_in_transaction(it)).filter(|it| takes_snapshot(it)).last()
 }
 
 /// The same statement for the same row has ended the last job of this connection.

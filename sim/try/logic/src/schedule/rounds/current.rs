@@ -56,12 +56,15 @@ impl Current {
         }
     }
 
+    /// Returns the victim's step before its long work, if it is in that work now.
     /// A scheduled rival cannot wait until a long job has come to its step. It gets its fault as
     /// soon as that job is in the work before the step.
     fn long_job(&self, round: &Round, turn: &Turn<'_>) -> Option<Hit> {
         let kind = turn.kind(round);
         let fleet = turn.fleet(round);
-        round.hits_waiter.filter(|_| !fleet.is_service && !fleet.has_leader)?;
+        if round.hits_waiter.is_none() || fleet.is_service || fleet.has_leader {
+            return None;
+        }
         let copy = self.pair.victim?;
         // The line-up may have used the other half of the rival's wait.
         let steps = &kind.steps[..=kind.place_of(&round.step)?];
@@ -113,6 +116,7 @@ impl Current {
             && self.hold_at_entry(self.pair.victim.as_slice(), turn)
     }
 
+    /// Holds one of these copies before the step of [`SlowEntry`]. Returns whether one waits there.
     fn hold_at_entry(&self, copies: &[usize], turn: &mut Turn<'_>) -> bool {
         let Some(entry) = &self.entry_of_rival else { return false };
         let next =

@@ -24,7 +24,7 @@ use super::service::Supply;
 use super::turn::{Pair, Turn};
 use crate::bounds::GRACE;
 use crate::log::{Exchange, Job, Played};
-use crate::plan::{Order, Role, Round};
+use crate::plan::{Order, Role, Round, Workload};
 use crate::schedule::injected::COPY_RESTARTS_AFTER;
 use crate::schedule::view::{Command, ORDER, Process};
 use crate::time::OPEN;
@@ -80,37 +80,14 @@ pub struct Faults {
     pub lasting: Vec<FaultId>,
     /// How many further jobs the rival has begun, and when it began the last one.
     asks: u32,
-    last_ask: SimTime,
+    last_ask_at: SimTime,
     detour: Detour,
 }
 
 impl Faults {
     pub fn new(round: &Round, hit: Hit, turn: &Turn<'_>) -> Self {
         let rest = turn.kind(round).length + EVERYDAY;
-        let zero = Duration::ZERO;
-        let first = match round.row.act {
-            _ if round.order == Order::Abreast => (Effect::Abreast, 2 * rest),
-            _ if round.row == SIGTERM => (Effect::Sigterm, GRACE),
-            _ if round.row == NO_ANSWER => (Effect::NoAnswer, zero),
-            _ if round.keeps_server_down() => (Effect::ServerDown, turn.plan.longest_stop),
-            Act::Pause => (Effect::Pause, round.size),
-            Act::LateWrite if round.ends_copy() => (Effect::LateAndCrash, round.size),
-            Act::LateWrite => (Effect::Late, round.size),
-            Act::Cut | Act::CutFromServers => (Effect::Cut, round.size),
-            Act::SlowDisk => (Effect::SlowDisk, round.size),
-            Act::SlowMessage => {
-                // Each step has a request and an answer.
-                let messages = 2 * turn.kind(round).steps.len() as u32;
-                (Effect::SlowMessages, round.size.saturating_mul(messages))
-            }
-            Act::Reset => (Effect::Reset, zero),
-            Act::Kill => (Effect::Crash, zero),
-            Act::PowerLoss => (Effect::HostLost, zero),
-            act @ (Act::ClockAhead | Act::ClockBehind) => {
-                (Effect::Clock(act, round.row.target), round.size)
-            }
-            _ => (Effect::Rest, zero),
-        };
+        let first = first_effect(round, rest, turn);
         let clock = (Effect::Clock(Act::ClockAhead, Target::AllServers), round.then.clock);
         let later = [
             clock,
@@ -133,7 +110,7 @@ impl Faults {
             current: None,
             lasting: Vec::new(),
             asks: 0,
-            last_ask: turn.now,
+            last_ask_at: turn.now,
             detour: Detour::default(),
         }
     }
@@ -233,16 +210,7 @@ impl Faults {
         let others = Vec::from_iter(servers.iter().filter(|it| *it != server).cloned());
         let is_before = round.phase == Phase::BeforeSending;
         let lock_servers = &settings.servers.facts.servers;
-        let workload = &turn.plan.workload;
-        // A program may choose the server of a lock by its item.
-        let is_known =
-            workload.kinds.iter().flat_map(|it| &it.steps).any(|it| it.server == *server);
-        let own = Some(server).filter(|it| {
-            !is_known
-                && round.step != workload.kinds[round.kind].middle().id
-                && lock_servers.contains(it)
-        });
-        let dead = own.or_else(|| workload.server_to_stop(round.row.target, lock_servers));
+        let dead = dying_server(server, lock_servers, round, &turn.plan.workload);
         match effect {
             Effect::Pause => self.current = Some(begin(Some(OPEN), Action::Pause { node })),
             Effect::Late => self.current = Some(begin(Some(OPEN), late(Some(ORDER.to_owned())))),
@@ -412,26 +380,26 @@ impl Faults {
         played: &Played,
         turn: &mut Turn<'_>,
     ) {
-        let Some(&rival) =
-            pair.rivals.first().filter(|_| pair.requests.is_some() && !turn.plan.is_control)
-        else {
+        if pair.requests.is_none() || turn.plan.is_control {
             return;
-        };
-        let last_call = SimTime::after(end.elapsed().saturating_sub(LAST_CALL));
+        }
+        let Some(&rival) = pair.rivals.first() else { return };
+        let last_call_at = SimTime::after(end.elapsed().saturating_sub(LAST_CALL));
         let longest_wait = turn.kind(round).length.max(round.size) / 4 + EVERYDAY;
-        let wait = self.last_ask.saturating_since(played.began).max(EVERYDAY).min(longest_wait);
-        let due = if self.asks == 0 { played.began } else { (self.last_ask + wait).min(last_call) };
+        let wait = self.last_ask_at.saturating_since(played.began).max(EVERYDAY).min(longest_wait);
+        let due_at =
+            if self.asks == 0 { played.began } else { (self.last_ask_at + wait).min(last_call_at) };
         let last_job = turn.jobs().latest(rival).next();
         let is_refused =
             last_job.is_some_and(|(place, job)| place >= played.first_job && job.work.is_none());
-        let may_ask = is_refused && self.last_ask < last_call && turn.commands.is_empty();
-        if !may_ask || !turn.is_past(due) {
+        let may_ask = is_refused && self.last_ask_at < last_call_at && turn.commands.is_empty();
+        if !may_ask || !turn.is_past(due_at) {
             return;
         }
         match turn.supply(rival, played, false) {
             Supply::Ready(command) => {
                 self.asks += 1;
-                self.last_ask = turn.now;
+                self.last_ask_at = turn.now;
                 turn.send(command);
             }
             Supply::Later(slot) if round.step == turn.kind(round).middle().id => {
@@ -440,6 +408,52 @@ impl Faults {
             _ => {}
         }
     }
+}
+
+/// Returns the effect of a round's row, and its longest time. A job needs `rest` to end.
+fn first_effect(round: &Round, rest: Duration, turn: &Turn<'_>) -> (Effect, Duration) {
+    let zero = Duration::ZERO;
+    match round.row.act {
+        _ if round.order == Order::Abreast => (Effect::Abreast, 2 * rest),
+        _ if round.row == SIGTERM => (Effect::Sigterm, GRACE),
+        _ if round.row == NO_ANSWER => (Effect::NoAnswer, zero),
+        _ if round.keeps_server_down() => (Effect::ServerDown, turn.plan.longest_stop),
+        Act::Pause => (Effect::Pause, round.size),
+        Act::LateWrite if round.ends_copy() => (Effect::LateAndCrash, round.size),
+        Act::LateWrite => (Effect::Late, round.size),
+        Act::Cut | Act::CutFromServers => (Effect::Cut, round.size),
+        Act::SlowDisk => (Effect::SlowDisk, round.size),
+        Act::SlowMessage => {
+            // Each step has a request and an answer.
+            let messages = 2 * turn.kind(round).steps.len() as u32;
+            (Effect::SlowMessages, round.size.saturating_mul(messages))
+        }
+        Act::Reset => (Effect::Reset, zero),
+        Act::Kill => (Effect::Crash, zero),
+        Act::PowerLoss => (Effect::HostLost, zero),
+        act @ (Act::ClockAhead | Act::ClockBehind) => {
+            (Effect::Clock(act, round.row.target), round.size)
+        }
+        _ => (Effect::Rest, zero),
+    }
+}
+
+/// Returns the server that dies, if a round with a fault at `hit_server` keeps one down.
+fn dying_server<'s>(
+    hit_server: &str,
+    lock_servers: &'s [String],
+    round: &Round,
+    workload: &Workload,
+) -> Option<&'s String> {
+    // A program may choose the server of a lock by its item.
+    let is_known = workload.kinds.iter().flat_map(|it| &it.steps).any(|it| it.server == hit_server);
+    if !is_known
+        && round.step != workload.kinds[round.kind].middle().id
+        && let Some(server) = lock_servers.iter().find(|it| it.as_str() == hit_server)
+    {
+        return Some(server);
+    }
+    workload.server_to_stop(round.row.target, lock_servers)
 }
 
 /// Whether the fault is only a reset of one of the job's own requests.

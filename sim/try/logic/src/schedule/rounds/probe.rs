@@ -110,6 +110,20 @@ impl Probe {
         if fleet.is_service {
             return turn.is_past(healed) && !self.ask(round, played, turn);
         }
+        self.arrange_workers(round, played, healed, turn);
+        false
+    }
+
+    /// Holds workers back, so that those which have not passed go together or one at a time.
+    fn arrange_workers(
+        &mut self,
+        round: &Round,
+        played: &Played,
+        healed_at: SimTime,
+        turn: &mut Turn<'_>,
+    ) {
+        let fleet = turn.fleet(round);
+        let kind = turn.kind(round);
         if self.is_abreast && !self.has_begun {
             let ready = turn
                 .at_start(round)
@@ -119,7 +133,7 @@ impl Probe {
             self.has_begun = ready == self.pending.len()
                 || turn.hold_workers(round, &self.pending, Duration::MAX) < ready;
         }
-        let is_late = turn.now > healed + FREE_TURNS * (fleet.period + kind.length);
+        let is_late = turn.now > healed_at + FREE_TURNS * (fleet.period + kind.length);
         // Two jobs that wait for the lease of a crashed copy stay abreast until it has ended.
         let awaits_lease = self.is_abreast && self.pending.len() == played.probed.len();
         let may_refuse_each_other = is_late && !fleet.is_scheduled && !awaits_lease;
@@ -137,7 +151,6 @@ impl Probe {
                 .filter(|it| !self.pending.contains(it)),
         );
         turn.hold_workers(round, &served, turn.plan.longest_stop);
-        false
     }
 
     /// Sends the requests that are due. Returns `false` if no request for the item is left.
@@ -145,11 +158,14 @@ impl Probe {
         let supply = |copy: &usize| (*copy, turn.supply(*copy, played, turn.plan.repeats_requests));
         let mut all = Vec::from_iter(self.pending.iter().map(supply));
         all.retain(|(_, supply)| !matches!(supply, Supply::None));
-        if all.is_empty() || !turn.commands.is_empty() {
-            return !all.is_empty();
+        if all.is_empty() {
+            return false;
+        }
+        if !turn.commands.is_empty() {
+            return true;
         }
         all.retain(|(copy, _)| self.due.get(copy).is_none_or(|due| turn.is_past(*due)));
-        let count = all.len();
+        let due_copies = all.len();
         let mut ready = Vec::new();
         let mut later = Vec::new();
         for (copy, supply) in all {
@@ -164,15 +180,15 @@ impl Probe {
             |copy: &usize| !turn.listens(*copy) && turn.view.processes[*copy] != Process::Ended;
         let awaits_load = !later.is_empty() && waited <= turn.fleet(round).period;
         let may_join = self.pending.iter().any(is_starting) || awaits_load;
-        let youngest =
+        let last_job_began_at =
             self.pending.iter().filter_map(|it| turn.jobs().open_job(*it)).map(|it| it.began).max();
         // One job after the other needs fewer requests, since none is refused.
-        let is_other_at_work =
-            youngest.is_some_and(|it| !turn.is_past(it + turn.kind(round).length + EVERYDAY));
+        let is_other_at_work = last_job_began_at
+            .is_some_and(|it| !turn.is_past(it + turn.kind(round).length + EVERYDAY));
         if is_other_at_work {
             return true;
         }
-        let awaits_other = self.is_abreast && ready.len() < count && may_join;
+        let awaits_other = self.is_abreast && ready.len() < due_copies && may_join;
         if ready.is_empty() || awaits_other {
             if !later.is_empty() {
                 turn.advance_to(&later);
@@ -182,17 +198,28 @@ impl Probe {
         if !self.is_abreast {
             ready.truncate(1);
         }
-        let next_ask = turn.now + rest(round, played, turn);
+        self.send_requests(ready, round, played, turn);
+        true
+    }
+
+    /// Gives each of these copies its request, and notes when its next one is due.
+    fn send_requests(
+        &mut self,
+        ready: Vec<(usize, Command)>,
+        round: &Round,
+        played: &Played,
+        turn: &mut Turn<'_>,
+    ) {
+        let next_ask_at = turn.now + rest(round, played, turn);
         for (call, (copy, command)) in (turn.view.traffic.calls.len()..).zip(ready) {
             if !is_of_load(&command, turn) {
                 turn.record.repeated_calls.push(call);
             }
-            self.due.insert(copy, next_ask);
+            self.due.insert(copy, next_ask_at);
             turn.send(command);
         }
         self.has_begun = true;
         self.waits_since = None;
-        true
     }
 }
 

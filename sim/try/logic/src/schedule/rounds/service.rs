@@ -82,6 +82,7 @@ impl<'t> Turn<'t> {
         self.listens(copy) && self.jobs().open_job(copy).is_none()
     }
 
+    /// Returns what the run without faults knows of a request. `None` if it had no such request.
     /// The threads of a load can send their requests in another order than before.
     fn expected(&self, request: &LoadRequest) -> Option<&'t Expected> {
         let all = &self.plan.workload.requests;
@@ -265,8 +266,10 @@ impl<'t> Turn<'t> {
                 .arrived(slot)
                 .map_or(Supply::Later(slot), |it| Supply::Ready(Command::Forward(it)));
         }
-        let mut earlier =
-            served.filter(|(_, it)| may_repeat && it.number.is_some() && self.is_for(it, played));
+        if !may_repeat {
+            return Supply::None;
+        }
+        let mut earlier = served.filter(|(_, it)| it.number.is_some() && self.is_for(it, played));
         let own = earlier.clone().find(|(_, it)| it.copy == copy).or_else(|| earlier.next());
         own.map_or(Supply::None, |(request, _)| Supply::Ready(Command::Repeat { request, copy }))
     }

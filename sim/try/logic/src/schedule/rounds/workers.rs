@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use super::turn::{Next, Pair, Turn};
 use crate::log::AT_ONCE;
-use crate::plan::{Item, Role, Round};
+use crate::plan::{Item, JobKind, Role, Round};
 use crate::schedule::view::Unsent;
 
 /// A worker waits for so many jobs of the others. The items of a small shop have all come by then.
@@ -84,8 +84,9 @@ impl<'t> Turn<'t> {
             let job = self.jobs().open_job(*copy).filter(|_| !waiting.contains(copy));
             job.is_some_and(|it| self.now <= it.last + if it.locks > 0 { length } else { AT_ONCE })
         };
-        let free = usize::from(!copies.iter().any(is_at_work)).min(waiting.len());
-        self.hold_workers(round, &waiting[free..], length.min(self.plan.longest_stop));
+        let first_may_go = !waiting.is_empty() && !copies.iter().any(is_at_work);
+        let held = if first_may_go { &waiting[1..] } else { &waiting[..] };
+        self.hold_workers(round, held, length.min(self.plan.longest_stop));
     }
 
     /// Lets one worker after the other take the last few pieces, so that exactly one is left at
@@ -118,11 +119,7 @@ impl<'t> Turn<'t> {
         let mut held = Vec::from_iter(all.iter().map(|it| it.unsent.copy));
         let Some(pair) = pair else {
             if held.len() == running.len() && !held.is_empty() {
-                // An item that is used once does not come again, so its worker goes on.
-                let comes_again = kind.count_of(&all[0].item) > 1;
-                let behind = (0..all.len())
-                    .min_by_key(|it| all[*it].item.as_ref().map(|name| (name.len(), name.clone())));
-                held.remove(behind.filter(|_| !comes_again).unwrap_or(held.len() - 1));
+                held.remove(worker_to_let_go(&all, kind));
             }
             self.hold_workers(round, &held, Duration::MAX);
             return None;
@@ -139,4 +136,16 @@ impl<'t> Turn<'t> {
             requests: None,
         })
     }
+}
+
+/// Returns the place of the worker that goes on when all of them wait, and no two make a pair.
+fn worker_to_let_go(waiting: &[AtStart<'_>], kind: &JobKind) -> usize {
+    let last = waiting.len() - 1;
+    let comes_again = kind.count_of(&waiting[0].item) > 1;
+    if comes_again {
+        return last;
+    }
+    // An item that is used once does not come again, so the worker with the lowest one goes on.
+    let rank = |place: &usize| waiting[*place].item.as_ref().map(|name| (name.len(), name.clone()));
+    (0..waiting.len()).min_by_key(rank).unwrap_or(last)
 }

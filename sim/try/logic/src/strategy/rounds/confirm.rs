@@ -87,6 +87,8 @@ impl Reruns<'_> {
         Ok(run)
     }
 
+    /// Returns a run that fails with as few rounds as it can find.
+    /// `None` if no run has shown the failure without the requests that a probe has added.
     fn smallest(&self) -> Result<Option<Judged>, RunError> {
         let log = &self.failed.log;
         let is_exact = self.rounds.repeats_requests || !log.rounds.has_extra_work();

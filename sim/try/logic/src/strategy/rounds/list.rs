@@ -57,11 +57,9 @@ impl Wanted {
             (row, size(if row.act == Act::LateWrite { LATE_WRITE.name } else { row.name }))
         };
         let part = |row: Row| {
-            limits
-                .of(row.name)
-                .and(size(row.name))
-                .filter(|_| !limits.never.contains(ALL_LIMITS.name))
-                .unwrap_or_default()
+            let is_in_sum =
+                limits.of(row.name).is_some() && !limits.never.contains(ALL_LIMITS.name);
+            if is_in_sum { size(row.name).unwrap_or_default() } else { Duration::ZERO }
         };
         Self {
             rows: rows.map(sized).filter(|(_, size)| *size != Some(Duration::ZERO)).collect(),
@@ -389,6 +387,7 @@ impl<'l> List<'l> {
         rivals.flat_map(|it| [round(it, Phase::Sent), round(it, Phase::Coming)]).collect()
     }
 
+    /// Returns the rounds whose fault hits the rival, while the job stops in the middle.
     fn at_waiter(&self, row: Row, size: Duration, phases: &[Phase]) -> Vec<Round> {
         let until_lock = self.steps(|it| it.id.nth == 0).iter().rposition(|it| {
             matches!(it.role, Role::Take | Role::Renewal) && it.offset <= self.kind.middle().offset
@@ -461,12 +460,11 @@ impl<'l> List<'l> {
         let Sum { pause, late, cut, clock } = self.wanted.sum;
         let then = Sum { late, clock, ..Sum::default() };
         let is_sum = [pause, late, cut, clock].iter().filter(|it| !it.is_zero()).count() > 1;
-        let all = self.at(
-            PAUSE,
-            pause,
-            Phase::BeforeSending,
-            self.steps(|it| is_sum && self.is_decisive(it)),
-        );
+        if !is_sum {
+            return Vec::new();
+        }
+        let all =
+            self.at(PAUSE, pause, Phase::BeforeSending, self.steps(|it| self.is_decisive(it)));
         all.into_iter().map(|it| Round { then, then_cut: cut, ..it }).collect()
     }
 }

@@ -50,6 +50,7 @@ pub struct Player<'r> {
 }
 
 impl<'r> Player<'r> {
+    /// Finds the jobs of a program, and returns a player for their rounds if it can.
     /// `first` is a run of `plan` without faults.
     /// Most services need another one, in which the requests come one at a time.
     pub fn survey(
@@ -80,7 +81,7 @@ impl<'r> Player<'r> {
             workload: Arc::new(measure::fleets(settings)),
             ..Rounds::default()
         };
-        let own = match first {
+        let extra_run = match first {
             Some(log) if !settings.has_load || fit::shows_each_job(settings, log) => None,
             _ => {
                 runner.tell("watching the jobs without faults");
@@ -92,7 +93,7 @@ impl<'r> Player<'r> {
                 run_unless_stopped(runner, &one_at_a_time)?
             }
         };
-        let log = match &own {
+        let log = match &extra_run {
             Some(run) if run.findings.has_failed => {
                 return Ok(Survey::Failed(Box::new(run.clone())));
             }
@@ -123,7 +124,7 @@ impl<'r> Player<'r> {
             rounds,
             sees_all,
             parts: Vec::new(),
-            runs: u64::from(own.is_some()),
+            runs: u64::from(extra_run.is_some()),
         })))
     }
 
@@ -186,11 +187,11 @@ impl<'r> Player<'r> {
             let rounds = Rounds { list: backlog.next_run(), ..self.rounds.clone() };
             let Some(run) = self.run(rounds.clone())? else { break };
             self.runs += 1;
-            let judged = self.with_data_judged(&run, &rounds)?;
-            let failed = judged
-                .as_ref()
-                .filter(|it| it.findings.rank() > run.findings.rank())
-                .unwrap_or(&run);
+            let shorter = self.with_data_judged(&run, &rounds)?;
+            let failed = match &shorter {
+                Some(shorter) if shorter.findings.rank() > run.findings.rank() => shorter,
+                _ => &run,
+            };
             if failed.findings.rank() > worst {
                 let (_, level) = failed.findings.rank();
                 self.runner.announce(&format!("a run has failed ({level}); looking for its round"));
@@ -247,21 +248,24 @@ impl<'r> Player<'r> {
 
     fn tell(&self, total: usize, left: usize, runs: u64) {
         let done = total.saturating_sub(left);
-        let rest = (left as u64 * runs).div_ceil(done.max(1) as u64);
+        let runs_left = (left as u64 * runs).div_ceil(done.max(1) as u64);
         let time = self.runner.last_run_took().map(|it| {
-            format!(", about {}", size_in_words(Duration::from_secs(it.as_secs().max(1) * rest)))
+            format!(
+                ", about {}",
+                size_in_words(Duration::from_secs(it.as_secs().max(1) * runs_left))
+            )
         });
         let more = if self.runner.settings().has_load {
             "a larger load"
         } else {
             "more work for the copies"
         };
-        let advice = if rest > 1 { "would shorten that" } else { "would save little" };
+        let advice = if runs_left > 1 { "would shorten that" } else { "would save little" };
         self.runner.tell(&match runs {
             0 => format!("0 of {total} rounds"),
             _ => format!(
                 "{done} of {total} rounds; the rest takes {}{}; {more} {advice}",
-                count(rest, "run", "runs"),
+                count(runs_left, "run", "runs"),
                 time.unwrap_or_default()
             ),
         });
@@ -286,8 +290,14 @@ impl<'r> Player<'r> {
             };
             let counts = is_judged && played.has_met(round, &log.rounds.jobs, &rounds.workload);
             if counts && done.insert(played.entry) {
-                let run = (!accepted.is_empty() && !run.findings.has_failed).then(|| run.clone());
-                self.add(round, FaultResult { kinds: accepted, run, ..tried(round, Some(played)) });
+                // A report may show this run for its accepted violations.
+                let has_only_accepted = !accepted.is_empty() && !run.findings.has_failed;
+                let result = FaultResult {
+                    kinds: accepted,
+                    run: has_only_accepted.then(|| run.clone()),
+                    ..tried(round, Some(played))
+                };
+                self.add(round, result);
             }
         }
         for &(entry, why) in &log.rounds.missed {
@@ -305,17 +315,7 @@ impl<'r> Player<'r> {
         let played = log.rounds.played.iter().rfind(|it| it.entry == entry);
         let has_met =
             played.is_some_and(|it| it.has_met(round, &log.rounds.jobs, &rounds.workload));
-        let more_work = match self.runner.settings().has_load {
-            _ if log.span.end == End::Limit => "Raise `--limit`.",
-            _ if log.span.end == End::Full => "Let a copy that waits ask less often under test.",
-            true => {
-                "Let the load order the same item from several copies at the same time, \
-                 and go on after an error."
-            }
-            false => {
-                "Give the copies more work on the same items, and let them go on after an error."
-            }
-        };
+        let more_work = self.advice_for_more_work(log);
         let cause = match played.and_then(|it| log.sentence_of_round(it)) {
             Some(fault) if has_met => {
                 format!("{fault} The work ended before it showed whether the copies get over that.")
@@ -340,6 +340,20 @@ impl<'r> Player<'r> {
         (0..rounds.list.len())
             .filter(|it| *it == entry || lacks_jobs && is_alike(&rounds.list[*it]))
             .collect()
+    }
+
+    fn advice_for_more_work(&self, log: &Log) -> &'static str {
+        match self.runner.settings().has_load {
+            _ if log.span.end == End::Limit => "Raise `--limit`.",
+            _ if log.span.end == End::Full => "Let a copy that waits ask less often under test.",
+            true => {
+                "Let the load order the same item from several copies at the same time, \
+                 and go on after an error."
+            }
+            false => {
+                "Give the copies more work on the same items, and let them go on after an error."
+            }
+        }
     }
 
     /// `first` stands for the round if the run has failed before any.
