@@ -37,7 +37,7 @@ impl NoHolds {
 /// Returns the reason for a run whose holds are inferred or unknown. If the copies have printed
 /// lines, it assumes that these were ignored because they belong to several locks.
 pub const fn why_no_holds(log: &Log) -> NoHolds {
-    if log.is_silent() { NoHolds::NoLines } else { NoHolds::ManyLocks }
+    if log.observations.lines.has_any { NoHolds::ManyLocks } else { NoHolds::NoLines }
 }
 
 /// `judged` is the verdict on the notes of the run.

@@ -301,7 +301,7 @@ fn a_lock_that_a_fault_has_kept_from_its_release_is_no_misuse() {
 #[test]
 fn each_blind_spot_and_misuse_has_one_warning() {
     let verified = Settings { has_verify: true, ..settings() };
-    let all: [(&Settings, &str, Change, &str); 8] = [
+    let all: [(&Settings, &str, Change, &str); 9] = [
         (
             &settings(),
             SOUND,
@@ -314,7 +314,13 @@ fn each_blind_spot_and_misuse_has_one_warning() {
             |it| it.observations.shop.has_token_on_order = true,
             "the reads have none",
         ),
-        (&settings(), SOUND, |it| it.plan.reading.infers_holds = true, "pytest needs `-s`"),
+        (&settings(), SOUND, |it| it.plan.reading.infers_holds = true, "more than one lock"),
+        (
+            &settings(),
+            SOUND,
+            |it| (it.plan.reading.infers_holds, it.observations.lines.has_any) = (true, false),
+            "pytest needs `-s`",
+        ),
         (&settings(), SOUND, |it| it.host.shares_data = true, "Without `--setup`"),
         (
             &Settings { has_own_stock: true, ..settings() },
@@ -408,6 +414,16 @@ fn the_verdict_lists_what_a_run_could_not_show() {
     let mut jobs = log(SOUND);
     (jobs.plan.reading.infers_holds, jobs.plan.reading.infers_jobs) = (true, true);
     assert_eq!(unjudged(jobs), [StuckLock, LongWait, TwoHolders, StaleWrite]);
+}
+
+#[test]
+fn a_misspelt_line_is_no_sign_of_several_locks() {
+    let mut log = log("0 1 SET");
+    log.observations.lines.misspelt.push("fencepost: aquired".to_owned());
+    assert_eq!(
+        super::safety::why_no_holds(&log).in_words(),
+        "no copy printed `fencepost: acquired`"
+    );
 }
 
 #[test]

@@ -52,7 +52,7 @@ pub fn of(settings: &Settings, log: &Log) -> Vec<String> {
 /// Says that two holders were not judged, and why.
 const fn inferred_holds(settings: &Settings, log: &Log) -> &'static str {
     match why_no_holds(log) {
-        _ if !settings.has_load => NO_LINES,
+        NoHolds::NoLines if !settings.has_load => NO_LINES,
         NoHolds::NoLines => ONLY_DATA,
         NoHolds::ManyLocks => MANY_LOCKS,
     }
