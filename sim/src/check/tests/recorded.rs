@@ -62,8 +62,16 @@ fn compare(is_searched: &(dyn Fn(usize, &str) -> bool + Sync)) {
             .map(|(driver, run, is_searched)| {
                 let (question, is_recorded) = question_of(driver, run);
                 let own = old.iter().filter(|it| it.lock == driver.lock && it.run == run.name);
-                let modelled =
-                    if is_searched { search(&question, run) } else { own.cloned().collect() };
+                let mut modelled = Vec::from_iter(own.cloned());
+                // A new recording can ask for a second search that the stored row has not had.
+                let is_stale = |row: &Row| {
+                    names(run).contains(&row.result.as_str())
+                        && is_harsher(&question, run, &row.result, &row.model)
+                            == row.as_driver.is_empty()
+                };
+                if is_searched || modelled.iter().any(is_stale) {
+                    modelled = search(&question, run);
+                }
                 let (rows, mut problems) = judge(driver, &question, run, &modelled);
                 problems.extend((!is_recorded).then(|| {
                     "the program or the cure's code has changed: record it again".to_owned()
@@ -115,10 +123,8 @@ fn search(question: &Question, run: &Run) -> Vec<Row> {
     let found = searched(question, &names(run), "");
     assert_eq!(found.holds.len(), 1, "{}: `set` has to name the work", run.name);
     let results = in_words(&found);
-    let is_harsher = |name: &&str| {
-        matches!(fit_of(question, run, name, &results[name]), Fit::Differs | Fit::OnlyModelFails)
-    };
-    let harsher = Vec::from_iter(results.keys().copied().filter(is_harsher));
+    let mut harsher = Vec::from_iter(results.keys().copied());
+    harsher.retain(|name| is_harsher(question, run, name, &results[name]));
     // `check` also tries shorter holds, longer rests, later rivals and a third client. A driver has none of them.
     let as_driver = |it: Workload| Workload {
         work: found.holds[0],
@@ -142,6 +148,11 @@ fn search(question: &Question, run: &Run) -> Vec<Row> {
     let untried = names(run).into_iter().filter(|it| !results.contains_key(it));
     let untried = Vec::from_iter(untried.map(|it| (it, UNTRIED.to_owned())));
     results.into_iter().chain(untried).map(row).collect()
+}
+
+/// Such a result of the model gets a second search, with the driver's workload.
+fn is_harsher(question: &Question, run: &Run, name: &str, model: &str) -> bool {
+    matches!(fit_of(question, run, name, model), Fit::Differs | Fit::OnlyModelFails)
 }
 
 fn sizes(two_holders: Option<u64>, lost_data: Option<u64>) -> String {
