@@ -9,7 +9,7 @@ on:
         type: string
         required: true
       all:
-        description: Runs every test of a part, and no sample
+        description: Runs every test of a part
         type: boolean
         default: false
       sample:

@@ -87,7 +87,11 @@ fn nor_do_two_of_any_kinds() {
     let report = exhaust.run().expect("threads");
     println!("{}", fencepost::exhaust::text(&report));
     holds_within_its_bound(&report);
-    if shard.is_none() {
-        is_complete(&report);
+    match shard {
+        Some(shard) => {
+            let own = shard.seeds(&(0..report.placements));
+            assert_eq!(report.counts.seeds, own.end - own.start, "all of its part are run");
+        }
+        None => is_complete(&report),
     }
 }
