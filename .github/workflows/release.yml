@@ -18,7 +18,7 @@ jobs:
   build:
     needs: [everything, readme]
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 180
     steps:
       - uses: actions/checkout@v6
         with:

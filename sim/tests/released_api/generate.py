@@ -29,8 +29,8 @@ RELEASES: list[str] = [
     "62e1a386746632a2d8b982bd1612db8c2ff24ea1",
     "f9414278b82936c45e8af41d5b4b47c4a8d95e0c",
 ]
-# The crates that programs use. The others are public only through their re-exports.
-CRATES: list[str] = ["fencepost_models", "fencepost_faults", "fencepost"]
+# The crates that programs use. The others are public only through their re-exports. An early release lacks the last one.
+CRATES: list[str] = ["fencepost_models", "fencepost_faults", "fencepost", "fencepost_test"]
 HERE: Path = Path(__file__).resolve().parent
 WORK: Path = HERE.parents[2] / "target/released-api"
 
@@ -75,6 +75,8 @@ def documents(commit: str) -> list[Json]:
         tree: list[str] = ["cargo", "tree", "--locked", "--all-features", "--package=fencepost", "--edges=normal"]
         listed: str = subprocess.check_output([*tree, "--prefix=none"], cwd=checkout, text=True)
         names: set[str] = {line.split()[0] for line in listed.splitlines() if line.startswith("fencepost")}
+        if (checkout / "sim/test").exists():
+            names.add("fencepost-test")
         packages: list[str] = [f"--package={name}" for name in sorted(names)]
         command: list[str] = ["cargo", "doc", "--locked", "--lib", "--no-deps", "--all-features", *packages]
         # The first release optimises its dependencies. With one profile, all releases share their builds.
@@ -468,7 +470,7 @@ class Release:
         `released` has the paths of the earlier releases, and gets those of this one. Its value says whether the test
         names the item by this path. An item keeps that name, so an unchanged item gives the same lines again.
         """
-        exports: list[Export] = [export for root in CRATES for export in self.walk(root)]
+        exports: list[Export] = [export for root in CRATES if root in self.crates for export in self.walk(root)]
         # A released item that is now hidden can still be a part of a signature.
         usable: list[Export] = [export for export in exports if export.is_shown or export.path in released]
         for export in sorted(usable, key=lambda export: (not released.get(export.path), not export.is_shown)):

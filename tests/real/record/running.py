@@ -65,7 +65,8 @@ def install(lock, driver):
             (folder / "pom.xml").write_text(java.project((DRIVERS / "pom.xml").read_text(), driver["maven"]))
         if "pip " in driver["install"]:
             subprocess.run([sys.executable, "-m", "venv", folder / "venv"], check=True)
-        subprocess.run(["sh", "-ec", driver["install"]], cwd=folder, env=environment, check=True, stdout=sys.stderr)
+        as_root = ["sudo"] if driver["install"].startswith("apt-get ") and os.getuid() != 0 else []
+        subprocess.run([*as_root, "sh", "-ec", driver["install"]], cwd=folder, env=environment, check=True, stdout=sys.stderr)
         done.write_text(wanted)
     return folder, environment
 
