@@ -4,6 +4,8 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from itertools import pairwise
 
+from drivers import DRIVERS
+
 
 @dataclass
 class Trial:
@@ -41,6 +43,12 @@ def waits_long(answer):
     return len(times(answer, "acquired")) == 1
 
 
+def waits_out_lag(answer):
+    """The replicas lag from the first grant on. `try` ends that after 10 s without a second one."""
+    first, second, *_ = times(answer, "acquired")
+    return second - first >= 10_000
+
+
 def runs_twice(answer):
     return any(second - first < 30_000 for first, second in pairwise(times(answer, "acquired")))
 
@@ -71,6 +79,7 @@ FENCE = {'"GET", "/stock"': '"GET", "/stock?token=" + token', "(left - 1)": '(le
 LOOP, LOCK = "for (int left = -1;", "lock.lock();"
 SECOND = 'System.getenv("FENCEPOST_COPY").equals("2")'
 LEASE_TIME = "lock.lock(5, TimeUnit.SECONDS);"
+SENTINEL = dict(next(it["edits"] for it in DRIVERS["redisson"]["run"] if it["on"] == "sentinel"))
 ZOOKEEPER = {"options": "--on zookeeper", "imports": "org.apache.zookeeper.data org.apache.zookeeper.Watcher.Event"}
 CURATOR = {"options": "--on zookeeper", "imports": "org.apache.zookeeper.data org.apache.curator.framework.state org.apache.curator.framework.recipes.locks"}
 BUILDER = {
@@ -117,6 +126,8 @@ JAVA = [
     Trial("redisson", "RFencedLock, and store checks its token", "pause", loses_data,
           FENCE | {"lock = Redisson.create(config).getLock": "redisson = Redisson.create(config); var lock = redisson.getFencedLock",
                    LOCK: "{code}\nif (token == null) continue;"}),
+    Trial("redisson", "checkLockSyncedSlaves off", "master-dies-replica-behind", waits_out_lag, before("var lock =", "{code}"), SENTINEL,
+          options="--on sentinel --set backend.down_after=5s"),
     Trial("redisson-fenced", TOKEN, "pause", loses_data, FENCE | {"long token = lock.lockAndGetToken();": "{code}"}),
     # The second copy dies in the queue. Behind it, `lock()` would ask without a break, which takes a minute of CPU time.
     Trial("redisson-fair", "fairLockWaitTimeout of 5s", "none", waits_long, before("var lock =", "{code}"),
