@@ -6,7 +6,7 @@
 The script checks out each release, and reads its API from rustdoc's JSON (format 57, Rust 1.95). Add a new release to
 RELEASES, and run the script again. The first run takes some minutes. `--check` compares the file and writes nothing.
 
-The API of a release is what `cargo doc` shows through CRATES, whichever crate defines it.
+The API of a release is what `cargo doc` shows through CRATES and TEST_CRATE, whichever crate defines it.
 """
 
 import argparse
@@ -29,8 +29,10 @@ RELEASES: list[str] = [
     "62e1a386746632a2d8b982bd1612db8c2ff24ea1",
     "f9414278b82936c45e8af41d5b4b47c4a8d95e0c",
 ]
-# The crates that programs use. The others are public only through their re-exports. An early release lacks the last one.
-CRATES: list[str] = ["fencepost_models", "fencepost_faults", "fencepost", "fencepost_test"]
+# The crates that programs use. The others are public only through their re-exports.
+CRATES: list[str] = ["fencepost_models", "fencepost_faults", "fencepost"]
+# Programs use this crate too, but 0.1.2 is the first release that has it.
+TEST_CRATE: str = "fencepost_test"
 HERE: Path = Path(__file__).resolve().parent
 WORK: Path = HERE.parents[2] / "target/released-api"
 
@@ -470,7 +472,8 @@ class Release:
         `released` has the paths of the earlier releases, and gets those of this one. Its value says whether the test
         names the item by this path. An item keeps that name, so an unchanged item gives the same lines again.
         """
-        exports: list[Export] = [export for root in CRATES if root in self.crates for export in self.walk(root)]
+        roots: list[str] = [*CRATES, TEST_CRATE] if TEST_CRATE in self.crates else CRATES
+        exports: list[Export] = [export for root in roots for export in self.walk(root)]
         # A released item that is now hidden can still be a part of a signature.
         usable: list[Export] = [export for export in exports if export.is_shown or export.path in released]
         for export in sorted(usable, key=lambda export: (not released.get(export.path), not export.is_shown)):
