@@ -65,9 +65,12 @@ fn compare(is_searched: &(dyn Fn(usize, &str) -> bool + Sync)) {
                 let mut modelled = Vec::from_iter(own.cloned());
                 // A new recording can ask for a second search that the stored row has not had.
                 let is_stale = |row: &Row| {
-                    names(run).contains(&row.result.as_str())
-                        && is_harsher(&question, run, &row.result, &row.model)
-                            == row.as_driver.is_empty()
+                    if !names(run).contains(&row.result.as_str()) {
+                        return false;
+                    }
+                    let needs_second_search = is_harsher(&question, run, &row.result, &row.model);
+                    let had_second_search = !row.as_driver.is_empty();
+                    needs_second_search != had_second_search
                 };
                 if is_searched || modelled.iter().any(is_stale) {
                     modelled = search(&question, run);
