@@ -41,11 +41,11 @@ const AIMS: usize = 3;
 pub struct Shown {
     pub experiment: Experiment,
     pub kinds: Vec<ViolationKind>,
-    /// The row and the size of its faults, and the number of nodes that they hit.
+    /// The row and the size of its faults, and the number of nodes that the first one hits.
     pub row: Row,
     pub size: Duration,
     pub targets: usize,
-    /// Where they began.
+    /// Where the faults began.
     pub(crate) hint: Option<Hint>,
     /// How long a rival that waited was kept from the lock.
     pub blocked: Duration,
@@ -122,6 +122,7 @@ impl Tally {
         self.failure = self.failure.take().or_else(|| other.failure.clone());
     }
 
+    /// Counts a run, or keeps the reason why it has no verdict.
     pub(crate) fn count(&mut self, ran: Result<Ran, String>) -> Option<Ran> {
         let ran = ran.map_err(|why| self.failure = Some(why)).ok()?;
         self.runs += 1;
@@ -205,8 +206,10 @@ impl Attempt<'_> {
             _ => conduct.left_at,
         };
         let last_rival_at = harm_ends_at.map(|at| at.saturating_sub(lead));
+        // A rival with short work can miss the client's hold. `with_last_rival` corrects that.
+        let is_work_short = base.workload().work < lead;
         if let Some(at) = last_rival_at
-            && (is_new_arrival(at) || base.workload().work < lead)
+            && (is_new_arrival(at) || is_work_short)
         {
             self.with_last_rival(placed, at)?;
         }
@@ -222,7 +225,8 @@ impl Attempt<'_> {
         }
         // A holder may take a lost lock again as soon as the fault is over.
         let at = placed.over.saturating_sub(lead);
-        if is_new_arrival(at) && last_rival_at.is_none_or(|last_at| at + lead < last_at) {
+        let is_before_last_rival = || last_rival_at.is_none_or(|last_at| at + lead < last_at);
+        if is_new_arrival(at) && is_before_last_rival() {
             self.run(&arriving(placed, at))?;
         }
         self.with_rival_after_late_grant(placed)
@@ -263,24 +267,27 @@ impl Attempt<'_> {
 
     /// Lets a rival come when a server is `back`. A new client finds another server than the one
     /// that the first client has come back to.
+    ///
+    /// It also chooses for how long the clients are idle between orders, and runs each choice.
     fn with_rival_after_outage(&mut self, placed: &Placed, back: Duration) -> Option<()> {
         let Spot { facts, base, moment, number } = self.spot;
-        // The rival comes in the first half of the time that is left.
-        // Four spots in a row share one arrival, so that it meets each of the four `idles`.
-        let after = part(placed.over.saturating_sub(back) / 2, number / 4);
-        let mut later = arriving(placed, back + JUST_BEFORE + after);
         // The spots take these times in turns. The last one needs a failover.
         let idles =
             [AT_ONCE_MOST, Duration::from_secs(1), base.workload().work / 4, facts.failover_time()];
         let is_replaced = back < placed.over;
         let choices = if is_replaced { idles.len() } else { idles.len() - 1 };
-        let idle = idles[number as usize % choices].max(AT_ONCE_MOST);
+        let idle_of_spot = idles[number as usize % choices].max(AT_ONCE_MOST);
+        // Spots in a row share one arrival, so that it meets each of the three or four choices.
+        let arrival_number = number / idles.len() as u64;
+        // The rival comes in the first half of the time that is left.
+        let after = part(placed.over.saturating_sub(back) / 2, arrival_number);
+        let mut later = arriving(placed, back + JUST_BEFORE + after);
         // A client that is done asks again at some step of the failover. These times double, to
         // meet each step.
         let is_done = moment.kind.phase == Phase::Done && !facts.is_role;
-        let steps = std::iter::successors(Some(2 * AT_ONCE_MOST), |it| Some(2 * *it))
-            .take_while(|it| is_done && is_replaced && placed.begins + *it < back);
-        for idle in steps.chain([idle]) {
+        let doubling_idles = std::iter::successors(Some(2 * AT_ONCE_MOST), |idle| Some(2 * *idle))
+            .take_while(|idle| is_done && is_replaced && placed.begins + *idle < back);
+        for idle in doubling_idles.chain([idle_of_spot]) {
             later.experiment.workload.idle =
                 Some(if facts.is_role { AT_ONCE } else { (idle / 2, idle) });
             self.run(&later)?;
@@ -295,7 +302,8 @@ impl Attempt<'_> {
         let Spot { facts, base, moment, .. } = self.spot;
         let is_cut =
             placed.experiment.faults.iter().any(|it| matches!(it.action, Action::Partition(_)));
-        if is_cut && moment.kind.state == State::Waiting && !facts.has_sessions {
+        let is_cut_while_waiting = is_cut && moment.kind.state == State::Waiting;
+        if is_cut_while_waiting && !facts.has_sessions {
             // TCP can delay the grant for as long again as the cut has lasted.
             let away = 2 * placed.over - placed.begins + base.workload().work;
             if let Some(write) = self.run(&arriving(placed, away))?.write {
@@ -324,7 +332,8 @@ impl Attempt<'_> {
         Some(())
     }
 
-    /// Runs the faults to see when the client writes, and then again with a slow write.
+    /// Runs the faults to see when the client writes, and then again with a slow write. The
+    /// servers' clocks step at that write, the client pauses, and the write is late.
     pub fn with_slow_write(&mut self, placed: &Placed, slow: Sum) -> Option<()> {
         let mut placed = placed.clone();
         let mut conduct = self.run_with(&self.with_waiting_rival(&placed), Wait::Measured)?;
@@ -445,13 +454,16 @@ impl Attempt<'_> {
     /// Repeats a run that stays blocked, to see whether the lock is stuck. Returns the last run.
     fn confirm_stuck(&mut self, placed: &Placed, mut shown: Shown) -> Option<Shown> {
         let mut again = placed.clone();
-        if again.experiment.workload.idle.is_none() && self.spot.facts.has_sessions {
+        let orders_once = again.experiment.workload.idle.is_none();
+        // A client with a session may free the lock at its next order.
+        if orders_once && self.spot.facts.has_sessions {
             again.experiment.workload.idle = Some((COMES_BACK, COMES_BACK));
             (shown, _) = self.once(&again)?;
         }
-        // The judge calls no lock stuck while a server stays dead. But a client waits for all this
-        // time.
-        if shown.stays_blocked && shown.level() < Level::GetsStuck {
+        // The judge calls no lock stuck while a server stays dead. With `bounds_waits`, it counts
+        // the long wait of a client all the same.
+        let is_blocked_but_not_stuck = shown.stays_blocked && shown.level() < Level::GetsStuck;
+        if is_blocked_but_not_stuck {
             again.experiment.bounds_waits = true;
             (shown, _) = self.once(&again)?;
         }
@@ -461,9 +473,9 @@ impl Attempt<'_> {
     /// Returns for how long a run goes on while no client gets the lock.
     fn patience(&self) -> Duration {
         let facts = self.spot.facts;
-        let freed =
+        let freed_within =
             facts.lease.unwrap_or_default().min(facts.longest_wait.max(facts.longest_busy_fault()));
-        let usual = freed + facts.round + GRANTED_WITHIN;
+        let usual = freed_within + facts.round + GRANTED_WITHIN;
         // A job asks only at its next tick. The second tick is a safety margin.
         2 * facts.every + if self.seeks_stuck() { usual.max(facts.stuck_after) } else { usual }
     }

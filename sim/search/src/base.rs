@@ -23,6 +23,9 @@ pub const AT_ONCE: (Duration, Duration) = (AT_ONCE_LEAST, AT_ONCE_MOST);
 pub const AT_ONCE_LEAST: Duration = Duration::from_millis(5);
 pub const AT_ONCE_MOST: Duration = Duration::from_millis(50);
 
+/// The place of the client that asks for the lock first.
+pub(crate) const FIRST_CLIENT: usize = 0;
+
 /// A base run has at most this many moments beside the first and the last of each kind.
 pub const MORE_MOMENTS: usize = 10;
 
@@ -106,13 +109,14 @@ pub struct Seen {
 }
 
 impl Base {
-    /// The sample has no moment before `from`.
+    /// Reads the base run of the client at `place` from a history. A place beyond the clients means
+    /// the last one. The sample has no moment before `from`.
     pub fn of(facts: &Facts, calm: Shown, history: &History, place: usize, from: Duration) -> Self {
         let nodes: Vec<NodeId> = Clients::of(history).all().map(|it| it.node).collect();
         let place = place.min(nodes.len() - 1);
         let workload = &calm.experiment.workload;
-        let starts =
-            if place < usize::from(facts.permits) { workload.opens } else { workload.rivals_come };
+        let is_first_holder = place < usize::from(facts.permits);
+        let starts = if is_first_holder { workload.opens } else { workload.rivals_come };
         let all = moments::all(history, nodes[place], starts);
 
         let master = last_master(facts, history);
@@ -132,19 +136,22 @@ impl Base {
         let works_from = first_read.or(grants.first().copied()).unwrap_or(asked);
         let lead = works_from.saturating_sub(asked);
         let own_grant = times_of(history, Some(nodes[place]), is_grant).next();
+        // A client may wait only in its second order. Later orders repeat the first two.
         let second_release = times_of(history, Some(nodes[place]), is_release).nth(1);
         let repeats_from = second_release.map_or(Duration::MAX, |at| at + INSTANT);
 
-        let is_renewal = |it: &&Moment| {
+        let is_before_timed_request = |it: &&Moment| {
             it.kind.phase == Phase::BeforeSending && !it.kind.is_of_store && it.is_timed
         };
         // Half a lead is a rough bound for the time in which the grant is on its way.
-        let first_hold = all.iter().filter(|it| own_grant.is_some_and(|at| it.at + lead / 2 > at));
+        let from_grant =
+            all.iter().filter(|moment| own_grant.is_some_and(|grant| moment.at + lead / 2 > grant));
         let first_hold =
-            first_hold.take_while(|it| it.kind.state != State::Releasing).cloned().collect();
+            from_grant.take_while(|it| it.kind.state != State::Releasing).cloned().collect();
         let later = &all[all.partition_point(|it| it.at < from)..];
         let draw = |number| mixed(workload.seed, number).checked_rem(later.len() as u64);
-        let sample = (0..MORE_MOMENTS as u64).filter_map(draw).map(|it| later[it as usize].clone());
+        let sample =
+            (0..MORE_MOMENTS as u64).filter_map(draw).map(|index| later[index as usize].clone());
         let name = |node: &NodeId| history.name(*node).to_owned();
         Self {
             client: name(&nodes[place]),
@@ -158,7 +165,7 @@ impl Base {
             timed_request: moments::timed_request(&all, repeats_from),
             lead,
             own_grant,
-            timed: all.iter().filter(is_renewal).cloned().collect(),
+            timed: all.iter().filter(is_before_timed_request).cloned().collect(),
             first_hold,
             works_from,
             grants,
@@ -188,8 +195,8 @@ impl Base {
     /// another phase.
     pub fn at_each_renewal(mut self) -> Self {
         self.timed.retain(|it| it.kind.state == State::Holding);
-        let between =
-            self.timed.iter().skip(1).take(self.timed.len().saturating_sub(2).min(MORE_MOMENTS));
+        let without_first_and_last = self.timed.len().saturating_sub(2);
+        let between = self.timed.iter().skip(1).take(without_first_and_last.min(MORE_MOMENTS));
         let on_way = |renewal: &Moment| Moment {
             // The renewal's moment is one instant before the sending. This is one instant after it.
             at: renewal.at + 2 * INSTANT,

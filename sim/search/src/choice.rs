@@ -22,7 +22,8 @@ use fencepost_world::history::History;
 
 use crate::attempt::{Shown, Tally};
 use crate::base::{
-    AT_ONCE, AT_ONCE_LEAST, AT_ONCE_MOST, Base, Hint, JUST_BEFORE, MORE_MOMENTS, mixed, part,
+    AT_ONCE, AT_ONCE_LEAST, AT_ONCE_MOST, Base, FIRST_CLIENT, Hint, JUST_BEFORE, MORE_MOMENTS,
+    mixed, part,
 };
 use crate::clients::{Clients, State, Step};
 use crate::memory::BaseKey;
@@ -160,7 +161,7 @@ impl Conditions<'_> {
         // The three kinds take turns: `busy` has one kind for even seeds and one for odd seeds.
         let workload =
             if seed.is_multiple_of(3) { self.alone(seed) } else { self.busy(seed, seed) };
-        self.watch(workload, 0, tally)
+        self.watch(workload, FIRST_CLIENT, tally)
     }
 
     /// Returns a base run with drawn times and drawn moments. In the other base runs, the timers of
@@ -170,6 +171,7 @@ impl Conditions<'_> {
         let facts = self.subject.facts();
         // Pairs 0 and 1 are the two kinds of busy clients with the longest work.
         let busy = self.busy(seed % 2, seed);
+        // `Base::of` uses the seed's first numbers for its sample.
         let draw = |number: u64| mixed(seed, MORE_MOMENTS as u64 + number);
         let lease = facts.usual_lease().min(LONGEST_BUSY_WORK);
         let later = part(if facts.has_sessions { lease } else { busy.work }, draw(0));
@@ -180,7 +182,8 @@ impl Conditions<'_> {
             idle: if keeps_idle { busy.idle } else { Some(idle_up_to(idle)) },
             ..busy
         };
-        let mut base = self.watch(workload, (draw(3) % 2) as usize, tally)?;
+        let first_or_second_client = (draw(3) % 2) as usize;
+        let mut base = self.watch(workload, first_or_second_client, tally)?;
         // A sample seldom has the rare messages that keep a lock or end it.
         base.moments.retain(|it| it.is_renewal() || it.is(Phase::Sent, State::Releasing));
         base.moments.append(&mut base.sample);
@@ -195,7 +198,7 @@ impl Conditions<'_> {
         if facts.lease.is_none() || !facts.has_sessions || tally.failure.is_some() {
             return None;
         }
-        let base = self.watch(self.alone(seed), 0, tally)?;
+        let base = self.watch(self.alone(seed), FIRST_CLIENT, tally)?;
         let is_request = |it: &&Moment| it.is(Phase::Sent, State::Waiting);
         Some(Base { moments: vec![base.moments.iter().rfind(is_request)?.clone()], ..base })
     }
@@ -207,7 +210,7 @@ impl Conditions<'_> {
         if self.subject.facts().leader_event.is_none() || tally.failure.is_some() {
             return None;
         }
-        let base = self.watch(self.alone(seed), 0, tally)?;
+        let base = self.watch(self.alone(seed), FIRST_CLIENT, tally)?;
         let is_waiting = |it: &&Moment| it.kind.state == State::Waiting && !it.is_connect();
         let waiting = Vec::from_iter(base.moments.iter().filter(is_waiting));
         let between = |two: &[&Moment]| {
@@ -239,9 +242,11 @@ impl Conditions<'_> {
             let new_features = |base: &Base| base.features.difference(known).count();
             let most_different =
                 (0..all.len()).min_by_key(|place| Reverse(new_features(&all[*place])))?;
-            let best = all.remove(if pair == 0 && is_alone { 0 } else { most_different });
+            let keeps_first_seed = pair == 0 && is_alone;
+            let best = all.remove(if keeps_first_seed { 0 } else { most_different });
             known.extend(best.features.iter().cloned());
-            if pair == 0 && seeds_each > 1 {
+            let adds_races = pair == 0 && seeds_each > 1;
+            if adds_races {
                 let own = best.races.iter().take(MORE_MOMENTS);
                 races.extend(own.filter_map(|race| self.overtaken(&best, race, tally)));
                 races.extend(best.is_alone().then(|| best.clone().at_each_renewal()));
@@ -266,8 +271,10 @@ impl Conditions<'_> {
         let mut all = Vec::new();
         for seed in seeds {
             let workload = if is_alone { self.alone(seed) } else { self.busy(pair, seed) };
-            // The last client has waited longest. The first one is the holder of the other pairs.
-            let place = if is_alone || pair == 1 { 0 } else { usize::from(workload.clients) - 1 };
+            // The last client has waited longest. Of busy clients, only pair 1 watches the first.
+            let watches_first = is_alone || pair == 1;
+            let place =
+                if watches_first { FIRST_CLIENT } else { usize::from(workload.clients) - 1 };
             all.push(self.watch(workload, place, tally)?);
         }
         Some(all)
@@ -297,7 +304,7 @@ impl Conditions<'_> {
         if work >= workload.work {
             return None;
         }
-        self.watch(Workload { work, ..workload }, 0, tally)
+        self.watch(Workload { work, ..workload }, FIRST_CLIENT, tally)
     }
 
     /// Returns runs in which a client has waited for so long that its next renewal is due at its
@@ -306,12 +313,13 @@ impl Conditions<'_> {
     pub fn waiting_for_renewal(&self, alone: &Base, tally: &mut Tally) -> Vec<Base> {
         let facts = self.subject.facts();
         let renews_session = facts.has_sessions && facts.has(Need::Renewal);
-        if !renews_session || facts.permits != 1 || facts.is_role {
+        let is_plain_mutex = facts.permits == 1 && !facts.is_role;
+        if !renews_session || !is_plain_mutex {
             return Vec::new();
         }
         let workload = Workload { clients: 2, ..self.busy(0, alone.workload().seed) };
         let long = Workload { work: facts.usual_lease(), ..*alone.workload() };
-        let long = self.watch(long, 0, tally);
+        let long = self.watch(long, FIRST_CLIENT, tally);
         let Some(renewal) = long.as_ref().and_then(Base::first_renewal) else { return Vec::new() };
         let period = renewal.at.saturating_sub(alone.workload().opens);
 
@@ -320,6 +328,7 @@ impl Conditions<'_> {
         let mut aligned = |step: TimeOfStep| {
             // This is only a first guess, which the loop corrects.
             let mut wait = period.saturating_sub(workload.work.min(period / 2));
+            // The least miss so far, and its run.
             let mut best: Option<(Duration, Base)> = None;
             for _ in 0..ALIGNMENTS {
                 let base = self
@@ -365,7 +374,8 @@ impl Conditions<'_> {
             faults.push(fault(writes, Some(wait - workload.work), pause));
         }
         let workload = Workload { rivals_come, ..workload };
-        Conditions { faults: &faults, ..*self }.watch(workload, 1, tally)
+        let second_client = 1;
+        Conditions { faults: &faults, ..*self }.watch(workload, second_client, tally)
     }
 
     /// Returns a base run like this one under another seed.
@@ -430,24 +440,24 @@ impl Conditions<'_> {
         let facts = self.subject.facts();
         let may_end = self.times_to_end(&workload, times.end);
         // The first client finds the lock free. It can show a wait only in its second order.
-        let orders = if place == 0 && workload.idle.is_some() { 2 } else { 1 };
+        let orders_needed = if place == FIRST_CLIENT && workload.idle.is_some() { 2 } else { 1 };
 
         let mut clients = None;
         let mut read = 0;
-        let mut placed = 0;
+        let mut orders_placed = 0;
         let mut next = |history: &History, now: Duration| {
             let clients = clients.get_or_insert_with(|| Clients::of(history));
             for record in &history.records()[read..] {
-                placed += u32::from(clients.follow(history, record) == Some(Step::Ordered));
+                orders_placed += u32::from(clients.follow(history, record) == Some(Step::Ordered));
             }
             read = history.records().len();
             let own = clients.all().nth(place).or(clients.all().last());
-            let has_finished = own.map_or(0, |client| client.finished) >= orders;
+            let has_finished = own.map_or(0, |client| client.finished) >= orders_needed;
             // A client that polls may never find the lock free, and a leader makes no room.
-            // A fair lock would need `orders` for each client. The factor 2 is a safety margin.
-            let is_starved = placed > 2 * orders * u32::from(workload.clients);
-            let has_leader = facts.is_role && placed > 1;
-            let is_done = has_finished || is_starved || has_leader;
+            // A fair lock takes `orders_needed` for each client. The factor 2 is a safety margin.
+            let is_starved = orders_placed > 2 * orders_needed * u32::from(workload.clients);
+            let has_leader_repeated = facts.is_role && orders_placed > 1;
+            let is_done = has_finished || is_starved || has_leader_repeated;
             let ends = now >= may_end.end || is_done && now >= may_end.start;
             // Growing steps keep the looks few.
             // They make a long run at most 1/64 longer than needed.

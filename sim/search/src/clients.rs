@@ -64,6 +64,8 @@ impl Clients {
         self.0.iter().filter(|it| !it.holds.is_empty()).count()
     }
 
+    /// Applies a record to its client, and returns the step that it is.
+    ///
     /// It is inlined because most records are of another kind, and need no call.
     #[inline(always)]
     pub fn follow(&mut self, history: &History, record: &Record) -> Option<Step> {
@@ -76,6 +78,7 @@ impl Clients {
     fn update(&mut self, history: &History, record: &Record) -> Option<Step> {
         let client = self.0.iter_mut().find(|it| it.node == record.node)?;
         let (state, step) = match history.note_of(record) {
+            // A record without a note is a crash or a power loss here.
             None => {
                 client.holds.clear();
                 (State::Dead, Some(Step::Left))

@@ -206,17 +206,16 @@ impl Spot<'_> {
         // All clients have the same work. The earlier holders wait for their writes instead, so
         // that they leave on time.
         for hold in earlier {
-            let is_own = |it: &&Envelope| {
+            let is_holders_write = |it: &&Envelope| {
                 it.from == hold.node && history.sent_at(it) > hold.from && is_write(&it.message)
             };
             let write = history
                 .messages()
                 .iter()
-                .find(is_own)
+                .find(is_holders_write)
                 .filter(|it| history.sent_at(it) <= hold.until)?;
-            if saved + base.lead > self.facts.store_timeout
-                || history.role(write.to) != Some(Role::Store)
-            {
+            let would_time_out = saved + base.lead > self.facts.store_timeout;
+            if would_time_out || history.role(write.to) != Some(Role::Store) {
                 return None;
             }
             let [from, to] = [write.from, write.to].map(|node| history.name(node).to_owned());

@@ -136,7 +136,8 @@ impl<'e> Ending<'e> {
         match record.event {
             Event::Blocked(id) | Event::Held(id) => {
                 let message = history.message(id);
-                if (is_client(message.from) || is_client(message.to)) && at < self.delays_until() {
+                let is_of_client = is_client(message.from) || is_client(message.to);
+                if is_of_client && at < self.delays_until() {
                     self.delayed.push(id);
                 }
             }
@@ -248,7 +249,7 @@ impl<'e> Ending<'e> {
             let have_all_left = alive.all(|it| it.holds_ended > 0);
             return is_quiet && (is_handed_over || have_all_left) || self.grants >= MOST_GRANTS;
         }
-        now > self.over + self.placed.aftermath
-            && (self.clean_grants >= CLEAN_GRANTS || self.grants >= MOST_GRANTS)
+        let has_enough_grants = self.clean_grants >= CLEAN_GRANTS || self.grants >= MOST_GRANTS;
+        now > self.over + self.placed.aftermath && has_enough_grants
     }
 }

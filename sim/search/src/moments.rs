@@ -47,8 +47,7 @@ pub struct Moment {
     pub own_server: Option<String>,
     /// Whether the client waits while another one holds the lock.
     pub is_queued: bool,
-    /// Whether the client has just had an input, so that a pause now is like one at an earlier
-    /// moment.
+    /// Whether a pause now is like one at an earlier moment, as it is just after an input.
     pub follows_input: bool,
     /// Whether the message is a request that a timer of the client has caused.
     pub is_timed: bool,
@@ -115,7 +114,8 @@ pub fn all(history: &History, client: NodeId, starts: Duration) -> Vec<Moment> {
         own_server: None,
         all: Vec::new(),
     };
-    finder.add(starts + AFTER_START, Phase::Start, Topic::default(), client, false);
+    let follows_input = false;
+    finder.add(starts + AFTER_START, Phase::Start, Topic::default(), client, follows_input);
     let mut clients = Clients::of(history);
     let mut keepalives = history.keepalives().iter().peekable();
     for record in history.records() {
@@ -142,7 +142,8 @@ pub fn first_and_last(all: &[Moment], repeats_from: Duration) -> Vec<Moment> {
     let mut kept = BTreeSet::new();
     for places in kinds.values() {
         let early = places.partition_point(|place| all[*place].at < repeats_from);
-        let counted = if places.len() - early > RARE { early.max(1) } else { places.len() };
+        let is_in_every_order = places.len() - early > RARE;
+        let counted = if is_in_every_order { early.max(1) } else { places.len() };
         kept.extend([places[0], places[counted - 1]]);
     }
     kept.into_iter().map(|place| all[place].clone()).collect()
@@ -215,13 +216,15 @@ impl Finder<'_> {
         match record.event {
             Event::Connecting { peer, .. } if is_own => {
                 let topic = Topic { name: CONNECT.to_owned(), is_of_store: self.is_store(peer) };
-                self.add_around_sending(record, topic, peer, false);
+                let is_chatter = false;
+                self.add_around_sending(record, topic, peer, is_chatter);
             }
             Event::Sent(id) if is_own => self.client_sends(record, id),
             Event::Sent(id) if history.message(id).to == self.client => self.peer_sends(record, id),
             Event::Noted(id) if is_own && matches!(history.note(id), Note::Released { .. }) => {
                 self.is_timed = false;
-                self.add(at + INSTANT, Phase::Done, Topic::default(), self.client, true);
+                let follows_input = true;
+                self.add(at + INSTANT, Phase::Done, Topic::default(), self.client, follows_input);
             }
             Event::Delivered(id) if is_own => self.client_reads(at, id),
             Event::DiskDone => self.last_disk = Some((record.node, at)),
@@ -255,9 +258,11 @@ impl Finder<'_> {
         };
         self.is_timed = false;
         self.coming.push((id, self.all.len()));
-        self.add(time(record.at) + INSTANT, Phase::Coming, topic, record.node, false);
+        let follows_input = false;
+        self.add(time(record.at) + INSTANT, Phase::Coming, topic, record.node, follows_input);
     }
 
+    /// Sets until when the message was unread. A read of the stock can add a moment too.
     fn client_reads(&mut self, at: Duration, id: MessageId) {
         let Some(entry) = self.coming.iter().position(|(coming, _)| *coming == id) else { return };
         let (_, place) = self.coming.swap_remove(entry);
@@ -267,7 +272,9 @@ impl Finder<'_> {
         // A fault at these messages ends the order. Only a later one can go unnoticed.
         let is_stock_on_lock_server = is_of_store && !self.is_store(from);
         if is_stock_on_lock_server && self.state == State::Holding {
-            self.add(at + INSTANT, Phase::Working, Topic { name, is_of_store }, from, true);
+            let topic = Topic { name, is_of_store };
+            let follows_input = true;
+            self.add(at + INSTANT, Phase::Working, topic, from, follows_input);
         }
     }
 
@@ -287,7 +294,8 @@ impl Finder<'_> {
         self.is_timed = is_request && cause.is_some_and(|it| it.event == Event::TimerFired);
         let before = at.saturating_sub(INSTANT);
         self.add(before, Phase::BeforeSending, topic.clone(), peer, follows_input);
-        self.add(at + INSTANT, Phase::Sent, topic, peer, true);
+        let follows_input = true;
+        self.add(at + INSTANT, Phase::Sent, topic, peer, follows_input);
     }
 
     /// The kernel sends a keepalive and answers it in one step. So a fault that is to stop it
@@ -295,7 +303,8 @@ impl Finder<'_> {
     fn keepalive(&mut self, at: Duration, from: NodeId, to: NodeId) {
         if to == self.client {
             let topic = Topic { name: "tcp-keepalive".to_owned(), is_of_store: false };
-            self.add(at - INSTANT, Phase::Coming, topic, from, true);
+            let follows_input = true;
+            self.add(at - INSTANT, Phase::Coming, topic, from, follows_input);
         }
     }
 

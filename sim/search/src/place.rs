@@ -31,7 +31,7 @@ pub struct Placed {
     pub over: Duration,
     /// The number of nodes that the first fault hits.
     pub targets: usize,
-    /// For how long the run goes on after that in any case.
+    /// For how long the run goes on after `over` in any case.
     pub aftermath: Duration,
 }
 
@@ -108,7 +108,8 @@ impl Scene<'_> {
         Some(placed)
     }
 
-    /// Adds the first fault of a row. `None` if the row has no target here.
+    /// Adds the first fault of a row, and the recovery of the servers that it hits. `None` if the
+    /// row has no target here.
     pub fn add(
         &self,
         placed: &mut Placed,
@@ -122,7 +123,10 @@ impl Scene<'_> {
         }
         let faults = self.faults(row.act, &nodes, at, size)?;
         placed.experiment.faults.extend(faults);
-        placed.targets = nodes.len();
+        let is_first_fault = placed.targets == 0;
+        if is_first_fault {
+            placed.targets = nodes.len();
+        }
         let lasts = if is_of_clock(row.act) { None } else { size };
         placed.over = placed.over.max(at + lasts.unwrap_or_default());
         let hits_server = nodes.iter().any(|node| self.facts.servers.contains(node));
@@ -224,7 +228,8 @@ impl Scene<'_> {
                 faults.push(fault(at + 2 * INSTANT, None, Action::Crash { node }));
             }
             Then::LeaderKilled if self.facts.is_role => {
-                if self.rivals.len() < 2 {
+                let leaves_no_rival = self.rivals.len() < 2;
+                if leaves_no_rival {
                     return None;
                 }
                 let node = self.rivals[0].clone();
@@ -234,9 +239,9 @@ impl Scene<'_> {
                 faults.push(fault(at, Some(RESTART), Action::Crash { node: self.master.clone()? }));
             }
             Then::MasterDiesAtGrant => {
-                let grants = self.grants.iter().filter(|granted| **granted < at).count();
+                let earlier_grants = self.grants.iter().filter(|granted| **granted < at).count();
                 let event = "acquired".to_owned();
-                let nth = u32::try_from(grants).ok()? + 1;
+                let nth = u32::try_from(earlier_grants).ok()? + 1;
                 let start = Start::When(Trigger { node: None, event, nth, after: Duration::ZERO });
                 let action = Action::PowerLoss { node: self.master.clone()? };
                 faults.push(Fault { start: start.clone(), length: None, action });
@@ -273,6 +278,7 @@ impl Scene<'_> {
         let followers =
             || facts.shard.iter().filter(|it| Some(*it) != self.master.as_ref()).cloned();
         let own = self.moment.own_server.clone().filter(|own| followers().any(|it| it == *own));
+        let majority = facts.shard.len() / 2 + 1;
         Some(match target {
             Target::Client | Target::Waiter => vec![self.client.clone()],
             Target::Rivals => self.rivals.clone(),
@@ -280,13 +286,9 @@ impl Scene<'_> {
             Target::OwnServer => vec![own?],
             Target::Follower => vec![own.or_else(|| followers().next())?],
             Target::Followers => followers().collect(),
-            Target::Quorum if facts.has(Need::Quorum) => self
-                .master
-                .iter()
-                .cloned()
-                .chain(followers())
-                .take(facts.shard.len() / 2 + 1)
-                .collect(),
+            Target::Quorum if facts.has(Need::Quorum) => {
+                self.master.iter().cloned().chain(followers()).take(majority).collect()
+            }
             Target::Quorum | Target::AllServers => facts.servers.clone(),
         })
     }

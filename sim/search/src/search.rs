@@ -132,9 +132,10 @@ impl Findings {
         self.runs = tallies.clone().map(|it| it.runs).sum();
         let pairs = tallies.map(|it| it.pairs).max().unwrap_or_default();
         let used = field.pairs[..pairs].iter().flatten().chain(field.extra).chain(field.races);
-        let tried = used.filter(|it| pairs > 0 && !it.moments.is_empty());
-        self.bases = tried.clone().count() as u64;
-        self.moments = tried.map(|base| base.moments.len() as u64).sum();
+        let has_tried_faults = pairs > 0;
+        let with_faults = used.filter(|base| has_tried_faults && !base.moments.is_empty());
+        self.bases = with_faults.clone().count() as u64;
+        self.moments = with_faults.map(|base| base.moments.len() as u64).sum();
     }
 }
 
@@ -181,10 +182,10 @@ pub fn search(
     };
     // A lock that fails without a fault would fail under every fault, and no fault would be the
     // cause.
-    let is_worth = sells && calm.tally.failure.is_none() && calm.level() != Level::LosesData;
-    calm.blocked = (Duration::ZERO, false);
+    let tries_faults = sells && calm.tally.failure.is_none() && calm.level() != Level::LosesData;
+    calm.forget_longest_wait();
     found.cases.push((NO_FAULT, calm));
-    if is_worth {
+    if tries_faults {
         let field = Field { ends_above, ..field };
         Search { field, usual, limits, depth, on_loss }.add_faults(&mut found);
     }
@@ -218,12 +219,13 @@ impl Bases {
         let (count, seeds_each) =
             if depth == Depth::Whole { (MOST_PAIRS, SEEDS_FOR_EACH) } else { (1, 1) };
         let (mut pairs, races) = conditions.pairs(count, seeds_each, tally)?;
-        let mut extra = Vec::from_iter(conditions.ending_before_renewal(&pairs[0][0], tally));
+        let [first_alone, _] = &pairs[0];
+        let mut extra = Vec::from_iter(conditions.ending_before_renewal(first_alone, tally));
         let is_short = depth == Depth::Short;
         if is_short {
             pairs.iter_mut().flatten().chain(&mut extra).for_each(Base::thin_out);
         } else {
-            extra.extend(conditions.waiting_for_renewal(&pairs[0][0], tally));
+            extra.extend(conditions.waiting_for_renewal(first_alone, tally));
         }
         let bases = Self { pairs, extra, races, hinted: Vec::new(), is_short };
         tally.failure.is_none().then_some(bases)
@@ -244,6 +246,7 @@ impl Bases {
     }
 }
 
+/// The search over all margins and cases.
 struct Search<'s> {
     field: Field<'s>,
     usual: Conditions<'s>,
@@ -297,20 +300,22 @@ impl Search<'_> {
         TEN_MINUTES.max(reach).max(self.limits.of(name).unwrap_or_default())
     }
 
+    /// Searches one margin, and tells `on_loss` of the runs within its limit that lose data.
     fn margin(&self, rows: &[Row], clocks: Noticed) -> Smallest {
         let name = rows[0].name;
         let matters = |row: &&Row| !is_of_clock(row.act) || clocks.of(row.target);
         let rows: Vec<Row> = rows.iter().filter(matters).copied().collect();
-        let more = Some(&self.usual).filter(|_| self.depth == Depth::Whole);
+        let conditions = Some(&self.usual).filter(|_| self.depth == Depth::Whole);
         let most = self.most(name).min(self.facts().longest_run);
         let on_loss = |run: &Shown| {
             if self.limits.of(name).is_none_or(|limit| run.size <= limit) {
                 (self.on_loss)(Some(run));
             }
         };
-        let mut found = margin::smallest(self.field, &rows, most, more, &on_loss);
+        let mut found = margin::smallest(self.field, &rows, most, conditions, &on_loss);
         found.needed = self.most(name);
-        if found.largest.is_none() && found.runs.is_empty() {
+        let has_no_run = found.largest.is_none() && found.runs.is_empty();
+        if has_no_run {
             let [_, busy] = &self.field.pairs[0];
             found.largest = Some(busy.calm.clone());
         }
@@ -320,18 +325,20 @@ impl Search<'_> {
     /// Other threads may have begun cases after the last one that counts. Their results are
     /// dropped.
     fn cases(&self, cases: &[&[Row]]) -> Vec<Worst> {
-        let count = AtomicUsize::new(cases.len());
+        let needed = AtomicUsize::new(cases.len());
         let case = |(place, rows): (usize, &&[Row])| {
-            let worst = (place < count.load(Ordering::Relaxed)).then(|| self.case(rows, None))?;
+            let is_needed = place < needed.load(Ordering::Relaxed);
+            let worst = is_needed.then(|| self.case(rows, None))?;
             if self.field.ends_above.is_some_and(|it| worst.level() > it) {
-                count.fetch_min(place + 1, Ordering::Relaxed);
+                needed.fetch_min(place + 1, Ordering::Relaxed);
             }
             Some(worst)
         };
         let all: Vec<_> = cases.par_iter().enumerate().map(case).collect();
-        all.into_iter().take(count.into_inner()).flatten().collect()
+        all.into_iter().take(needed.into_inner()).flatten().collect()
     }
 
+    /// Searches one case, and tells `on_loss` if it loses data.
     fn case(&self, rows: &[Row], slow: Option<Sum>) -> Worst {
         if let Some(Need::Untried(why)) = rows[0].needs.first() {
             let tally = Tally { failure: Some((*why).to_owned()), ..Tally::default() };

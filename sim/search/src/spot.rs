@@ -22,7 +22,8 @@ pub struct Spot<'s> {
     pub facts: &'s Facts,
     pub base: &'s Base,
     pub moment: &'s Moment,
-    /// Its place among all spots of a search. Choices that vary from spot to spot depend on it.
+    /// It counts up along the moments of a base run, from a start that the seed decides. Choices
+    /// that vary from spot to spot depend on it.
     pub number: u64,
 }
 
@@ -47,10 +48,11 @@ impl Spot<'_> {
         let facts = self.facts;
         let is_watched =
             |name: &String| self.moment.kind.name.contains(name) || self.number.is_multiple_of(3);
-        let waits = facts.is_role
+        let waits_for_session = facts.is_role
             || facts.has_sessions && self.base.timed_request.as_ref().is_some_and(is_watched);
         // The eighth is a safety margin for a server that ends the session late.
-        let session = facts.lease.filter(|_| waits).map(|lease| lease + lease / 8 + facts.round);
+        let session =
+            facts.lease.filter(|_| waits_for_session).map(|lease| lease + lease / 8 + facts.round);
         // Two periods contain the whole time from one tick of a job to the next, at any phase.
         session.unwrap_or_default() + 2 * facts.every
     }

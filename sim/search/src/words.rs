@@ -45,6 +45,7 @@ pub fn clause(all: Vec<(String, &'static str)>) -> Option<String> {
     let &(_, result) = all.first()?;
     let mut causes: Vec<String> =
         all.into_iter().filter(|(_, own)| *own == result).map(|(cause, _)| cause).collect();
+    // A single further cause is named, so the count is always a plural.
     if causes.len() > MOST_CAUSES + 1 {
         let more = causes.split_off(MOST_CAUSES).len();
         causes.push(format!("one of {more} other faults"));

@@ -71,14 +71,15 @@ impl Search<'_> {
         );
         let sizes = [sum.cut, sum.clock, sum.pause, sum.late, clock];
         let has_long_fault = sizes.iter().any(|it| *it > EVERYDAY);
-        if self.depth == Depth::Whole && worst.level() > Level::Holds && has_long_fault {
+        let fails_with_long_fault = worst.level() > Level::Holds && has_long_fault;
+        if self.depth == Depth::Whole && fails_with_long_fault {
             self.add_everyday_sum(&mut worst, sum, client_clock);
         }
         for other in slowed {
             worst.tally.add(&other.tally);
             other.run.into_iter().for_each(|run| worst.keep(run));
         }
-        worst.blocked = (Duration::ZERO, false);
+        worst.forget_longest_wait();
         worst.stays_blocked = false;
         Some(worst)
     }
@@ -107,22 +108,22 @@ impl Search<'_> {
         Some(found)
     }
 
-    /// Runs the sum with right clocks on the clients, and with one clock that is wrong from the
-    /// start.
+    /// Runs the sum with right clocks on the clients, and with the rivals' clocks wrong by `clock`
+    /// from the start. Tells `on_loss` if it loses data.
     pub(super) fn orders(&self, sum: Sum, clock: Duration) -> Worst {
         let mut worst = Worst::default();
         sums::add_orders(&mut worst, &self.field, sum);
         if self.depth == Depth::Whole {
             sums::add_drawn(&mut worst, &self.field, &self.usual, sum);
         }
-        let first = &self.field.pairs[0][0];
+        let [first_alone, _] = &self.field.pairs[0];
         let nanos = i64::try_from(clock.as_nanos()).unwrap_or(i64::MAX);
         let without_step = Sum { clock: Duration::ZERO, ..sum };
         for by_nanos in [nanos, -nanos].into_iter().filter(|_| nanos != 0) {
             let step = |node: &String| {
                 fault(Duration::ZERO, None, Action::ClockJump { node: node.clone(), by_nanos })
             };
-            let faults: Vec<_> = first.rivals.iter().map(step).collect();
+            let faults: Vec<_> = first_alone.rivals.iter().map(step).collect();
             let wrong = Conditions { faults: &faults, ..self.usual };
             if let Some(bases) = Bases::under(&wrong, self.depth.min(Depth::Pair), &mut worst.tally)
             {

@@ -96,7 +96,8 @@ impl Search<'_> {
         let most = self.limits.of(row.name).unwrap_or_else(|| self.most(row.name));
         let is_tried = |(place, size): &(usize, Duration)| {
             let is_long = *size > SHORT_LEASES * facts.usual_lease() && *size < most;
-            !(is_long && facts.has(Need::Fencing)) || place % SIZE_STRIDE == 0
+            let may_skip = is_long && facts.has(Need::Fencing);
+            !may_skip || place % SIZE_STRIDE == 0
         };
         // A client may give up in a longer cut, and then survive it.
         let room = facts.lease.and_then(|lease| lease.checked_sub(self.usual.work));

@@ -12,7 +12,7 @@ use fencepost_world::judge::Level;
 use super::Field;
 use super::case::Worst;
 use crate::attempt::Attempt;
-use crate::base::AT_ONCE;
+use crate::base::{AT_ONCE, FIRST_CLIENT};
 use crate::choice::Conditions;
 use crate::spot::Spot;
 use crate::table::NO_FAULT;
@@ -21,16 +21,18 @@ use crate::table::NO_FAULT;
 /// bound of a stuck lock.
 const SELDOM: u32 = 8;
 
+const FIRST_SEED: u64 = 0;
+
 /// The judge needs several failed orders before it says that a shop sells nothing.
 const TURNS: u32 = 8;
 
 /// Lets a rival come at each moment of the user's whole work, and lets all of the user's clients
-/// contend.
+/// contend. It also adds the runs of clients that come seldom.
 pub fn worst(field: &Field<'_>, conditions: &Conditions<'_>) -> Worst {
     let mut worst = Worst::default();
     let facts = field.subject.facts();
     let as_it_is = |attempt: &mut Attempt<'_>| _ = attempt.with_each_rival(&attempt.spot.calm());
-    let whole = conditions.watch(conditions.alone(0), 0, &mut worst.tally);
+    let whole = conditions.watch(conditions.alone(FIRST_SEED), FIRST_CLIENT, &mut worst.tally);
     let mut spots = field.spots(&NO_FAULT, &whole);
     for base in field.bases() {
         let first = base.moments.first().map(|moment| Spot { facts, base, moment, number: 0 });
@@ -54,7 +56,8 @@ pub fn worst(field: &Field<'_>, conditions: &Conditions<'_>) -> Worst {
     if worst.level() == Level::Overlaps && facts.has(Need::Fencing) {
         let work = conditions.work;
         let lasts = facts.stuck_after + TURNS * (work + facts.every);
-        worst.sweep(field, &spots[..spots.len().min(1)], &|attempt| {
+        let first_spot = &spots[..spots.len().min(1)];
+        worst.sweep(field, first_spot, &|attempt| {
             let mut placed = contending(attempt);
             placed.experiment.workload.work = work;
             placed.over += lasts;
@@ -86,18 +89,19 @@ fn add_seldom_clients<'s>(
     };
     // Two holders at once can leave a lock without a lease taken. That shows only if its owner
     // stays away.
-    if worst.level() == Level::Overlaps && facts.lease.is_none() && !facts.is_job() {
+    let can_stay_taken = facts.lease.is_none() && !facts.is_job();
+    if worst.level() == Level::Overlaps && can_stay_taken {
         let away = SELDOM * facts.stuck_after;
         worst.sweep(field, &spots, &|attempt| seldom(attempt, (Duration::ZERO, away), away));
     }
     // A server also ends the idle session of a client that has no lock.
     let least = facts.longest_silence;
     // The rests differ by more than a hold, so a client can come back at any part of one.
-    let most = least + 2 * conditions.alone(0).work;
-    let ends_idle = facts.has_sessions && !facts.has(Need::Renewal) && !least.is_zero();
+    let most = least + 2 * conditions.alone(FIRST_SEED).work;
+    let ends_idle_sessions = facts.has_sessions && !facts.has(Need::Renewal) && !least.is_zero();
     // A run lasts for two of the longest rests, so that each client comes back.
     // Twice that length has to fit, since a run goes on until the clients have settled.
-    if ends_idle && !facts.is_job() && 4 * most < facts.longest_run {
+    if ends_idle_sessions && !facts.is_job() && 4 * most < facts.longest_run {
         worst.sweep(field, &spots, &|attempt| seldom(attempt, (least, most), 2 * most));
     }
 }

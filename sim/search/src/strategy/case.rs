@@ -10,7 +10,7 @@ use std::time::Duration;
 use fencepost_product::{Act, Need, Row, Sizes, Target, Then};
 use fencepost_world::judge::{Level, ViolationKind};
 
-use super::{BATCH, ENOUGH_EVENTS, Field, label, whole_millis};
+use super::{BATCH, ENOUGH_EVENTS, FIRST_ROUND, Field, LATER_ROUND, label, whole_millis};
 use crate::attempt::{Attempt, Shown, Sum, Tally, Wanted};
 use crate::base::part;
 use crate::choice::{Conditions, GRANT_SEEDS};
@@ -23,10 +23,13 @@ use crate::table::{CUT, PAUSE};
 /// The seeds that repeat a near miss or a race.
 const MORE_SEEDS: std::ops::Range<u64> = 200..800;
 
+/// The place of a row's first size, see [`variants`].
+const FIRST_SIZE: usize = 0;
+
 /// The result of one case.
 #[derive(Clone, Debug, Default)]
 pub struct Worst {
-    /// The first of the runs with the worst level.
+    /// The first of the runs with the worst level. If all hold, the one with the longest wait.
     pub run: Option<Shown>,
     /// The longest time for which a rival was kept from the lock, and whether it never got it.
     pub blocked: (Duration, bool),
@@ -52,12 +55,20 @@ impl Worst {
         self.run.as_ref().map_or(Level::Holds, Shown::level)
     }
 
+    pub(crate) fn forget_longest_wait(&mut self) {
+        self.blocked = (Duration::ZERO, false);
+    }
+
+    /// Notes the wait of the rival in a run, and keeps the run if it is the worst so far.
     pub(crate) fn keep(&mut self, shown: Shown) {
-        let (longest, _) = self.blocked;
-        let is_longer = shown.blocked > longest;
-        self.blocked = self.blocked.max((shown.blocked, shown.stays_blocked));
+        let (longest_wait, _) = self.blocked;
+        let waits_longer = shown.blocked > longest_wait;
+        let waits_as_long_in_vain = shown.blocked == longest_wait && shown.stays_blocked;
+        if waits_longer || waits_as_long_in_vain {
+            self.blocked = (shown.blocked, shown.stays_blocked);
+        }
         self.stays_blocked |= shown.stays_blocked;
-        let is_worse = shown.level() > self.level() || is_longer && self.level() == Level::Holds;
+        let is_worse = shown.level() > self.level() || waits_longer && self.level() == Level::Holds;
         if self.run.is_none() || is_worse {
             self.run = Some(shown);
         }
@@ -73,7 +84,7 @@ impl Worst {
         self.level() > field.ends_above.unwrap_or(Level::GetsStuck)
     }
 
-    /// Makes an attempt at each spot, until the case has ended.
+    /// Makes an attempt at each spot, until the case has ended. It also collects the near misses.
     pub(crate) fn sweep<'s>(
         &mut self,
         field: &Field<'s>,
@@ -114,9 +125,9 @@ impl Worst {
                 return;
             }
             let base = usual.at_grant(seed, &mut self.tally);
-            for (row, size) in variants(rows) {
+            for (row, size_place) in variants(rows) {
                 self.sweep(field, &field.spots(row, &base), &|attempt| {
-                    let size = size_at(&attempt.spot, row, size, 1);
+                    let size = size_at(&attempt.spot, row, size_place, LATER_ROUND);
                     // Half of a lease is a rough bound for the shortest outage that ends a session.
                     if size.is_none_or(|size| size >= lease / 2) {
                         attempt_at(attempt, field, row, size, None);
@@ -157,7 +168,8 @@ impl Worst {
             // lock.
             let mut one = Self::default();
             one.sweep(field, &spots[held..=held], &|attempt| {
-                attempt_at(attempt, field, row, size_at(&attempt.spot, row, 0, 0), None);
+                let size = size_at(&attempt.spot, row, FIRST_SIZE, FIRST_ROUND);
+                attempt_at(attempt, field, row, size, None);
             });
             self.tally.add(&one.tally);
             if let Some(worse) = one.run.filter(|it| it.level() > self.level()) {
@@ -184,7 +196,8 @@ impl Worst {
             }
             let base = usual.in_replication(seed, &mut self.tally)?;
             self.sweep(field, &field.spots(row, [&base]), &|attempt| {
-                attempt_at(attempt, field, row, size_at(&attempt.spot, row, 0, 1), None);
+                let size = size_at(&attempt.spot, row, FIRST_SIZE, LATER_ROUND);
+                attempt_at(attempt, field, row, size, None);
             });
         }
         Some(())
@@ -266,21 +279,24 @@ pub fn worst(field: &Field<'_>, rows: &[Row], slow: Option<Sum>) -> Worst {
     let facts = field.subject.facts();
     let variants = variants(rows);
     for round in 0..field.pairs.len() {
-        for (place, (row, size)) in variants.iter().enumerate() {
+        for (place, (row, size_place)) in variants.iter().enumerate() {
             // A client of an ensemble gets its server by chance. A fault with one size would meet
             // only one choice.
             let is_by_chance = variants.len() == 1 && facts.leader_event.is_some();
-            let is_needed = round == 0 || round == 1 && is_by_chance && slow.is_none();
+            let needed_rounds = if is_by_chance && slow.is_none() { 2 } else { 1 };
+            let is_needed = round < needed_rounds;
             let is_near = worst.level() == Level::Overlaps && !worst.near_misses.is_empty();
             // Another pair may turn a near miss into lost data, so such a case gets more events.
             let enough = if is_near { 4 * ENOUGH_EVENTS } else { ENOUGH_EVENTS / 2 };
-            if !is_needed && worst.tally.events > enough || worst.has_ended(field) {
+            let is_over_budget = !is_needed && worst.tally.events > enough;
+            if is_over_budget || worst.has_ended(field) {
                 return worst;
             }
             worst.tally.pairs = round + 1;
             let spots = field.spots(row, field.hinted(row).chain(field.pair(place, round)));
             worst.sweep(field, &spots, &|attempt| {
-                attempt_at(attempt, field, row, size_at(&attempt.spot, row, *size, round), slow);
+                let size = size_at(&attempt.spot, row, *size_place, round);
+                attempt_at(attempt, field, row, size, slow);
             });
         }
     }
@@ -290,17 +306,19 @@ pub fn worst(field: &Field<'_>, rows: &[Row], slow: Option<Sum>) -> Worst {
 /// Returns each row with the place of each of its sizes.
 pub fn variants(rows: &[Row]) -> Vec<(&Row, usize)> {
     let count = |row: &Row| if let Sizes::Each(all) = row.sizes { all.len() } else { 1 };
-    rows.iter().flat_map(|row| (0..count(row)).map(move |size| (row, size))).collect()
+    rows.iter().flat_map(|row| (0..count(row)).map(move |place| (row, place))).collect()
 }
 
-/// Returns the length of a fault at a spot. `size` is a place from [`variants`]. In round 0, a
-/// client that is alone meets the upper end of a range.
-pub fn size_at(spot: &Spot<'_>, row: &Row, size: usize, round: usize) -> Option<Duration> {
+/// Returns the length of a fault at a spot. `size_place` comes from [`variants`]. In the first
+/// round, a client that is alone meets the upper end of a range.
+pub fn size_at(spot: &Spot<'_>, row: &Row, size_place: usize, round: usize) -> Option<Duration> {
     let length = |it| spot.facts.length(it, spot.base.workload().work);
     match row.sizes {
         Sizes::None | Sizes::Margin(_) => None,
-        Sizes::Each(all) => Some(length(all[size])),
-        Sizes::Between(_, most) if round == 0 && spot.base.is_alone() => Some(length(most)),
+        Sizes::Each(all) => Some(length(all[size_place])),
+        Sizes::Between(_, most) if round == FIRST_ROUND && spot.base.is_alone() => {
+            Some(length(most))
+        }
         Sizes::Between(least, most) => {
             Some(length(most) - part(length(most).saturating_sub(length(least)), spot.number))
         }

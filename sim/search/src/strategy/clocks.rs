@@ -14,7 +14,7 @@ use fencepost_faults::{Action, Fault};
 use fencepost_product::Target;
 use fencepost_world::{Role, SimTime};
 
-use super::Field;
+use super::{Field, PAIRS_WITH_LONGEST_WORK};
 use crate::attempt::Tally;
 use crate::base::Base;
 use crate::memory::Kept;
@@ -40,23 +40,30 @@ impl Noticed {
     }
 }
 
+/// The nodes whose clocks step.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Owners {
+    Clients,
+    Servers,
+}
+
 pub fn noticed(field: &Field<'_>, size: Duration, tally: &mut Tally) -> Noticed {
     Noticed {
-        of_clients: are_noticed(field, false, size, tally),
-        of_servers: are_noticed(field, true, size, tally),
+        of_clients: are_noticed(field, Owners::Clients, size, tally),
+        of_servers: are_noticed(field, Owners::Servers, size, tally),
     }
 }
 
 /// Whether the clients do anything else if the clocks of these nodes step at every moment of a base
 /// run.
-fn are_noticed(field: &Field<'_>, of_servers: bool, size: Duration, tally: &mut Tally) -> bool {
+fn are_noticed(field: &Field<'_>, owners: Owners, size: Duration, tally: &mut Tally) -> bool {
     let step = i64::try_from((size + ODD).as_nanos()).unwrap_or(i64::MAX);
     let is_noticed = |base: &Base, tally: &mut Tally| {
         let mut calm = base.calm.experiment.clone();
         calm.workload.rivals_come = calm.workload.rivals_come.min(base.works_from);
         let usual = client_notes(field, &calm, tally)?;
         let own = vec![base.client.clone()];
-        let groups = if of_servers {
+        let groups = if owners == Owners::Servers {
             vec![field.subject.facts().servers.clone()]
         } else {
             vec![own, base.rivals.clone()]
@@ -74,9 +81,9 @@ fn are_noticed(field: &Field<'_>, of_servers: bool, size: Duration, tally: &mut 
     };
     // A run that fails under so many steps has noticed them.
     let mut own = Tally::default();
-    // The first two pairs have the longest work and both kinds of busy clients.
-    let noticed =
-        field.pairs.iter().take(2).flatten().any(|base| is_noticed(base, &mut own) != Some(false));
+    // These pairs have both kinds of busy clients.
+    let mut bases = field.pairs.iter().take(PAIRS_WITH_LONGEST_WORK).flatten();
+    let noticed = bases.any(|base| is_noticed(base, &mut own) != Some(false));
     tally.add(&Tally { failure: None, ..own });
     noticed
 }
@@ -91,8 +98,15 @@ fn steps_at_each_moment(base: &Base, nodes: &[String], by_nanos: i64) -> Vec<Fau
     steps
 }
 
+#[derive(Clone, PartialEq, Eq)]
+pub(crate) struct ClientNote {
+    at: SimTime,
+    client: NodeId,
+    kind: &'static str,
+}
+
 /// All notes of the clients, with their times.
-pub type Notes = Vec<(SimTime, NodeId, &'static str)>;
+pub(crate) type Notes = Vec<ClientNote>;
 
 impl Kept for Notes {
     fn bytes(&self) -> usize {
@@ -106,8 +120,13 @@ fn client_notes(field: &Field<'_>, experiment: &Experiment, tally: &mut Tally) -
         let ran = subject.replay(experiment)?;
         let is_client = |node| ran.history.role(node) == Some(Role::Client);
         let of_clients = ran.history.notes().filter(|(_, record, _)| is_client(record.node));
-        let notes =
-            of_clients.map(|(_, record, note)| (record.at, record.node, note.kind())).collect();
+        let notes = of_clients
+            .map(|(_, record, note)| ClientNote {
+                at: record.at,
+                client: record.node,
+                kind: note.kind(),
+            })
+            .collect();
         Ok((notes, ran))
     })
 }

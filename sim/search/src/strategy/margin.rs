@@ -16,7 +16,7 @@ use std::time::Duration;
 use fencepost_product::{Need, Row, Sizes};
 use fencepost_world::judge::{Level, ViolationKind};
 
-use super::{BATCH, ENOUGH_EVENTS, Field, label, whole_millis};
+use super::{BATCH, ENOUGH_EVENTS, FIRST_ROUND, Field, label, whole_millis};
 use crate::attempt::{Attempt, Shown, Tally, Wanted};
 use crate::base::Base;
 use crate::choice::Conditions;
@@ -39,6 +39,9 @@ const MOST_NEAR_MISSES: usize = 4;
 /// A short search tries only every third size. So does the whole one where the store is known to
 /// save the data.
 pub const SIZE_STRIDE: usize = 3;
+
+/// Base runs outside of the pairs count as this pair, so they meet the same sizes.
+const FIRST_PAIR: usize = 0;
 
 /// The two results that have a margin.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -87,10 +90,10 @@ impl Smallest {
 
     /// Says why the search cannot tell whether the lock survives all sizes up to a limit.
     pub fn left_out(&self, limit: Duration) -> Option<String> {
-        let is_short = self.tried_up_to < self.needed.min(limit);
+        let lacks_sizes = self.tried_up_to < self.needed.min(limit);
         let too_long =
             || "longer runs would take too many events; set your limit with --assume".to_owned();
-        self.tally.failure.clone().or_else(|| is_short.then(too_long))
+        self.tally.failure.clone().or_else(|| lacks_sizes.then(too_long))
     }
 
     /// Returns the results that no fault of up to this size has shown.
@@ -119,7 +122,7 @@ impl Smallest {
     }
 }
 
-struct Search<'s> {
+struct MarginSearch<'s> {
     field: Field<'s>,
     found: Smallest,
     /// See [`Attempt::is_rough`]. It is set while the search goes up.
@@ -162,17 +165,17 @@ pub fn smallest(
     let ladder = ladder(rows, most);
     let hinted: Vec<Base> =
         rows.first().iter().flat_map(|row| field.hinted(row)).cloned().collect();
-    let mut search =
-        Search { field, found: Smallest::default(), is_rough: false, leads: Vec::new(), on_loss };
+    let found = Smallest::default();
+    let mut search = MarginSearch { field, found, is_rough: false, leads: Vec::new(), on_loss };
     for (place, size) in ladder.iter().enumerate() {
         search.climb(rows, *size, &hinted);
         let tries_each_size = !field.is_short && !search.is_fenced();
-        let is_last = place + 1 == ladder.len();
-        if tries_each_size || place % SIZE_STRIDE == 0 || is_last {
-            search.climb(rows, *size, field.pair(place, 0));
+        let is_last_size = place + 1 == ladder.len();
+        if tries_each_size || place % SIZE_STRIDE == 0 || is_last_size {
+            search.climb(rows, *size, field.pair(place, FIRST_ROUND));
             search.climb(rows, *size, field.extra);
         }
-        if search.found.tally.failure.is_some() {
+        if search.has_no_verdict() {
             return search.found;
         }
         search.found.tried_up_to = *size;
@@ -180,20 +183,22 @@ pub fn smallest(
     // A client may give up in a longer cut, and then survive it. So this is the longest one that
     // its lease allows.
     let room = conditions.and_then(|it| field.subject.facts().lease?.checked_sub(it.work));
-    if let Some(room) = room.filter(|it| rows == [CUT] && (EVERYDAY..most).contains(it)) {
-        search.climb(rows, room, field.pair(0, 0));
+    let is_cut_in_range = |size: &Duration| rows == [CUT] && (EVERYDAY..most).contains(size);
+    if let Some(room) = room.filter(is_cut_in_range) {
+        search.climb(rows, room, &field.pairs[FIRST_PAIR]);
     }
     for (pair, bases) in field.chosen().iter().enumerate() {
         search.just_below(rows, most, bases, pair);
     }
-    search.just_below(rows, most, &hinted, 0);
-    search.just_below(rows, most, field.extra, 0);
-    search.just_below(rows, most, field.races, 0);
+    search.just_below(rows, most, &hinted, FIRST_PAIR);
+    search.just_below(rows, most, field.extra, FIRST_PAIR);
+    search.just_below(rows, most, field.races, FIRST_PAIR);
     search.on_other_pairs(rows, most, &ladder);
     if let Some(conditions) = conditions {
         search.on_new_base_runs(rows, conditions);
     }
-    if search.found.tally.failure.is_some() {
+    // The steps after the ladder try small sizes too. If one has ended early, no size is complete.
+    if search.has_no_verdict() {
         search.found.tried_up_to = Duration::ZERO;
     }
     search.found
@@ -207,7 +212,12 @@ pub fn ladder(rows: &[Row], most: Duration) -> Vec<Duration> {
     sizes.take_while(|size| *size < most - most / 4).chain([most]).collect()
 }
 
-impl<'s> Search<'s> {
+impl<'s> MarginSearch<'s> {
+    /// Whether a run had no verdict, or the budget is used up. See [`Tally::failure`].
+    const fn has_no_verdict(&self) -> bool {
+        self.found.tally.failure.is_some()
+    }
+
     fn goals(&self) -> &'static [Goal] {
         if self.field.subject.facts().only_overlaps { &[Goal::TwoHolders] } else { &Goal::ALL }
     }
@@ -248,7 +258,7 @@ impl<'s> Search<'s> {
             let most = if base.is_alone() { most } else { busy };
             // The largest faults cost most, and depend least on the seed.
             let skips_largest =
-                (pair > 0 || self.field.is_short) && base.is_alone() || self.is_fenced();
+                (pair > FIRST_PAIR || self.field.is_short) && base.is_alone() || self.is_fenced();
             for row in rows {
                 for batch in self.field.spots(row, [base]).chunks(BATCH) {
                     let is_due = |goal: &Goal| !skips_largest || self.found.least(*goal).is_some();
@@ -277,27 +287,29 @@ impl<'s> Search<'s> {
         }
     }
 
-    /// Tries a size at some spots, and smaller ones where it breaks the lock.
+    /// Tries a size at some spots, and smaller ones where it breaks the lock. The spots of new
+    /// margins and of near misses become leads.
     fn try_size<'b>(&mut self, row: &Row, spots: &[Spot<'b>], size: Duration)
     where
         's: 'b,
     {
-        for (spot, Outcome { goals, is_near }) in spots.iter().zip(self.shown(row, spots, size)) {
-            let lead = |goal, has_shown_goal| Lead {
+        let outcomes = self.run_size(row, spots, size);
+        for (spot, Outcome { goals, is_near }) in spots.iter().zip(outcomes) {
+            let lead = |goal| Lead {
                 row: *row,
                 base: spot.base.clone(),
                 kind: spot.moment.kind.clone(),
                 goal,
                 size,
-                has_shown_goal,
+                has_shown_goal: true,
             };
             if is_near && self.wants_near_miss(spot) {
-                self.leads.push(lead(Goal::LostData, false));
+                self.leads.push(Lead { has_shown_goal: false, ..lead(Goal::LostData) });
             }
             for goal in goals {
                 if self.lower_margin(row, spot, goal, size) {
                     self.leads.retain(|it| !it.has_shown_goal || it.goal != goal);
-                    self.leads.insert(0, lead(goal, true));
+                    self.leads.insert(0, lead(goal));
                 }
             }
         }
@@ -312,7 +324,7 @@ impl<'s> Search<'s> {
         // An earlier spot of the batch may have given a smaller margin.
         let from = if self.is_least(goal, size) { size } else { size.min(self.found.below(goal)) };
         let mut shows =
-            |size| self.shown(row, &[*spot], size).iter().any(|it| it.goals.contains(&goal));
+            |size| self.run_size(row, &[*spot], size).iter().any(|it| it.goals.contains(&goal));
         if from != size && !shows(from) {
             return false;
         }
@@ -335,8 +347,9 @@ impl<'s> Search<'s> {
         self.found.least(goal).is_some_and(|it| it.size == whole_millis(size))
     }
 
-    /// Makes the attempts of one size. Returns an outcome for each spot.
-    fn shown<'b>(&mut self, row: &Row, spots: &[Spot<'b>], size: Duration) -> Vec<Outcome>
+    /// Makes the attempts of one size, keeps the runs that show something new, and tells `on_loss`.
+    /// It also resets `is_rough`. Returns an outcome for each spot.
+    fn run_size<'b>(&mut self, row: &Row, spots: &[Spot<'b>], size: Duration) -> Vec<Outcome>
     where
         's: 'b,
     {

@@ -4,6 +4,9 @@
 //! For example, `margin` asks [`Field::spots`] where a pause can matter, and hands these spots to
 //! [`Field::attempts`] two at a time. Budgets count events. So a lock with many messages meets
 //! fewer seeds than one with few.
+//!
+//! A strategy cannot find a failure that needs a moment which none of its base runs has, or a seed
+//! beyond its budget.
 
 pub mod calm;
 pub mod case;
@@ -37,6 +40,15 @@ pub const ENOUGH_EVENTS: u64 = 500_000;
 /// the threads.
 pub const BATCH: usize = 2;
 
+/// The first pairs have the longest work, see `Conditions::busy_work`.
+const PAIRS_WITH_LONGEST_WORK: usize = 2;
+
+/// In each round, a size meets one pair of base runs. See [`Field::pair`].
+const FIRST_ROUND: usize = 0;
+
+/// Stands for any round after the first, see [`case::size_at`].
+const LATER_ROUND: usize = 1;
+
 /// The base runs of a search.
 #[derive(Clone, Copy)]
 pub struct Field<'f> {
@@ -59,11 +71,10 @@ pub struct Field<'f> {
 
 impl<'f> Field<'f> {
     /// Returns the pair that a size meets in a round. The first round has only the pairs with the
-    /// whole work.
-    pub fn pair(&self, size: usize, round: usize) -> &'f [Base] {
-        // Those are pairs 0 and 1, see `Conditions::busy_work`.
-        let first = self.pairs.len().min(2);
-        &self.pairs[if round < first { (size + round) % first } else { round }]
+    /// longest work. `size_place` is the size's place in its list.
+    pub fn pair(&self, size_place: usize, round: usize) -> &'f [Base] {
+        let first = self.pairs.len().min(PAIRS_WITH_LONGEST_WORK);
+        &self.pairs[if round < first { (size_place + round) % first } else { round }]
     }
 
     /// Returns the pairs that differ most from each other.
@@ -111,7 +122,8 @@ impl<'f> Field<'f> {
         attempt.with_each_rival(&attempt.spot.place(row, Some(size)).filter(|_| is_allowed)?)
     }
 
-    /// Makes an attempt at each spot, side by side. Returns the runs of each.
+    /// Makes an attempt at each spot, side by side. Returns the runs of each. It makes none if the
+    /// tally has a failure, and sets one after [`MOST_EVENTS`].
     pub fn attempts<'s>(
         &self,
         spots: &[Spot<'s>],
@@ -152,7 +164,7 @@ pub fn whole_millis(size: Duration) -> Duration {
     Duration::new(size.as_secs(), size.subsec_millis() * 1_000_000)
 }
 
-/// Says which row and size the runs of an attempt have had.
+/// Says which row and size the runs of an attempt have had. A run with a violation gets a hint.
 pub fn label(attempt: &mut Attempt<'_>, row: &Row, size: Duration) {
     for run in &mut attempt.runs {
         run.row = *row;

@@ -11,7 +11,9 @@ use std::time::Duration;
 use fencepost_product::{Act, Row, Target};
 
 use super::case::{Worst, size_at, variants};
-use super::{ENOUGH_EVENTS, Field, label, whole_millis};
+use super::{
+    ENOUGH_EVENTS, FIRST_ROUND, Field, LATER_ROUND, PAIRS_WITH_LONGEST_WORK, label, whole_millis,
+};
 use crate::attempt::{Attempt, Sum};
 use crate::base::{Base, mixed, part};
 use crate::choice::{Conditions, DRAWN_SEEDS};
@@ -29,12 +31,12 @@ const SLOW_SIZES: u32 = 8;
 pub fn add_orders(worst: &mut Worst, field: &Field<'_>, sum: Sum) {
     let before = worst.tally.events;
     for (round, pair) in field.pairs.iter().enumerate() {
-        // The first two pairs have the longest work, so they run whatever they cost.
-        if round >= 2 && worst.tally.events - before > 2 * ENOUGH_EVENTS {
+        // The pairs with the longest work run whatever they cost.
+        if round >= PAIRS_WITH_LONGEST_WORK && worst.tally.events - before > 2 * ENOUGH_EVENTS {
             break;
         }
         worst.tally.pairs = worst.tally.pairs.max(round + 1);
-        let extra = if round == 0 { field.extra } else { &[] };
+        let extra = if round == FIRST_ROUND { field.extra } else { &[] };
         let bases: Vec<&Base> = pair.iter().chain(extra).chain(field.hinted(&ALL_LIMITS)).collect();
         worst.sweep(field, &field.spots(&PAUSE, bases.iter().copied()), &|attempt| {
             _ = pause_first(attempt, field, sum)
@@ -58,12 +60,12 @@ pub fn add_orders(worst: &mut Worst, field: &Field<'_>, sum: Sum) {
 /// Adds runs in which a message before the work is slow by less than the longest cut.
 fn add_slow_grants(worst: &mut Worst, field: &Field<'_>, sum: Sum) {
     let base = if field.is_short { None } else { field.bases().next() };
-    let mut before_grant = field.spots(&SLOW_MESSAGE, base);
-    before_grant.retain(|spot| spot.moment.at < spot.base.works_from && !sum.cut.is_zero());
+    let mut before_work = field.spots(&SLOW_MESSAGE, base);
+    before_work.retain(|spot| spot.moment.at < spot.base.works_from && !sum.cut.is_zero());
     let mut size = sum.cut;
     for _ in 0..SLOW_SIZES {
         size -= size / 8;
-        worst.sweep(field, &before_grant, &|attempt| {
+        worst.sweep(field, &before_work, &|attempt| {
             _ = network_first(attempt, field, &SLOW_MESSAGE, size, sum)
         });
     }
@@ -100,13 +102,13 @@ pub fn add_case(
     let mut all = variants(rows);
     // These cases have used up a limit already.
     all.retain(|(row, _)| !matches!(row.act, Act::Pause | Act::LateWrite));
-    for (seed, (case, size)) in DRAWN_SEEDS.zip(all.into_iter().cycle()) {
+    for (seed, (case, size_place)) in DRAWN_SEEDS.zip(all.into_iter().cycle()) {
         if worst.is_done(field, enough) || (sum.cut + sum.pause).is_zero() {
             return;
         }
         let Some(calm) = usual.drawn(seed, &mut worst.tally) else { return };
         let Some(spot) = field.spots(case, [&calm]).pop() else { continue };
-        let size = size_at(&spot, case, size, 1).map(whole_millis);
+        let size = size_at(&spot, case, size_place, LATER_ROUND).map(whole_millis);
         // A cut also changes the order of messages, so it gets three of four runs.
         let is_cut = !mixed(seed, 0).is_multiple_of(4) && !sum.cut.is_zero();
         let delay = if is_cut { (&CUT, Some(sum.cut)) } else { (&PAUSE, Some(sum.pause)) };
@@ -152,7 +154,8 @@ fn pause_first(attempt: &mut Attempt<'_>, field: &Field<'_>, sum: Sum) -> Option
     let resumes = placed.over.saturating_sub(INSTANT);
     let servers = Row { target: spot.facts.clock_servers(), ..SERVER_AHEAD };
     for (row, at, size) in [(&servers, at, sum.clock), (&CUT, resumes, sum.cut)] {
-        if !size.is_zero() && (row.target != Target::Client || field.allows(&spot, size)) {
+        let is_clock_step = row.target != Target::Client;
+        if !size.is_zero() && (is_clock_step || field.allows(&spot, size)) {
             spot.scene().add(&mut placed, row, at, Some(size));
         }
     }
@@ -179,7 +182,8 @@ fn network_first(
     // A client that learns of the cut during its pause does not write.
     let goes_on = attempt.with_slow_write(&placed, sum).is_some();
     let has_both_delays = !sum.pause.is_zero() && !sum.late.is_zero();
-    if goes_on && spot.base.is_alone() && has_both_delays && row.act == Act::Cut {
+    let is_cut_with_both_delays = has_both_delays && row.act == Act::Cut;
+    if goes_on && spot.base.is_alone() && is_cut_with_both_delays {
         sum.pause = Duration::ZERO;
         attempt.with_slow_write(&placed, sum);
     }

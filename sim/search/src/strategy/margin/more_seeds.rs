@@ -9,21 +9,22 @@ use std::time::Duration;
 
 use fencepost_product::{Act, Need, Row, Sizes};
 
-use super::{BUSY_SEEDS, Lead, MORE_SEEDS, Search};
-use crate::base::part;
+use super::{BUSY_SEEDS, Lead, MORE_SEEDS, MarginSearch};
+use crate::base::{FIRST_CLIENT, part};
 use crate::choice::{Conditions, DRAWN_SEEDS, GRANT_SEEDS};
 use crate::moments::Kind;
 use crate::place::is_of_clock;
 use crate::strategy::ENOUGH_EVENTS;
 use crate::table::EVERYDAY;
 
-impl Search<'_> {
+impl MarginSearch<'_> {
     pub(super) fn on_new_base_runs(&mut self, rows: &[Row], conditions: &Conditions<'_>) {
         self.among_other_clients(rows, conditions);
         // Pings between servers use up that budget within a few seeds. Short holds give more grants
         // for it.
-        if self.field.subject.facts().failover_race().is_some() && conditions.work > 2 * EVERYDAY {
-            self.among_other_clients(rows, &Conditions { work: 2 * EVERYDAY, ..*conditions });
+        let short_work = 2 * EVERYDAY;
+        if self.field.subject.facts().failover_race().is_some() && conditions.work > short_work {
+            self.among_other_clients(rows, &Conditions { work: short_work, ..*conditions });
         }
         self.under_more_seeds(conditions);
         self.with_drawn_times(rows, conditions);
@@ -50,21 +51,25 @@ impl Search<'_> {
             let margin = self.larger_margin();
             // Most seeds try a tenth below the margin, where a failure is most likely.
             // Every third seed goes up to a third further down, to find a far smaller one.
-            let further = |it| if seed % 3 == 2 { part(it / 3, seed) } else { Duration::ZERO };
+            let further = |size| if seed % 3 == 2 { part(size / 3, seed) } else { Duration::ZERO };
             // Three times the size of a near miss reaches beyond TCP's next try.
-            let near = self.leads.first().map(|it| it.size + part(2 * it.size, seed));
+            let near = self.leads.first().map(|lead| lead.size + part(2 * lead.size, seed));
             let Some(size) = margin.map(|it| it * 9 / 10 - further(it)).or(near) else { return };
-            // Few seeds have the right holder, so one budget is too little. Three is a rough number.
+            // Few seeds have the right holder, so one budget is too little.
+            // Three is a rough number.
             if self.found.tally.events > budget_from + 3 * ENOUGH_EVENTS {
                 return;
             }
-            let base = conditions.watch(conditions.busy(seed, seed), 0, &mut self.found.tally);
+            let busy = conditions.busy(seed, seed);
+            let base = conditions.watch(busy, FIRST_CLIENT, &mut self.found.tally);
             let Some(base) = base else { return };
             let mut spots = self.field.spots(row, [&base]);
             let has_failed = |kind: &Kind| self.leads.iter().any(|lead| lead.kind == *kind);
             // A fifth of the other spots is a sample that leaves most of the budget for more seeds.
-            spots
-                .retain(|it| it.number % 5 == 0 && margin.is_some() || has_failed(&it.moment.kind));
+            spots.retain(|spot| {
+                let is_in_sample = spot.number % 5 == 0 && margin.is_some();
+                is_in_sample || has_failed(&spot.moment.kind)
+            });
             self.try_size(row, &spots, size.min(self.found.tried_up_to));
         }
     }
@@ -75,7 +80,7 @@ impl Search<'_> {
         let facts = self.field.subject.facts();
         let has_timers = facts.has(Need::Renewal) || facts.has_sessions;
         let delay = rows.first().copied().filter(|it| matches!(it.act, Act::Pause | Act::Cut));
-        let step = self.leads.first().map(|it| it.row).filter(|it| is_of_clock(it.act));
+        let step = self.leads.first().map(|lead| lead.row).filter(|row| is_of_clock(row.act));
         let Some(row) = &delay.or(step).filter(|_| has_timers) else { return };
         let mut known_margin = None;
         let mut budget_from = self.found.tally.events;
@@ -126,7 +131,8 @@ impl Search<'_> {
         for seed in MORE_SEEDS {
             for Lead { row, base, kind, goal, size, has_shown_goal } in self.leads.clone() {
                 let below = self.found.below(goal);
-                if self.found.tally.events > enough || !has_shown_goal && size > below {
+                let is_near_miss_above_margin = !has_shown_goal && size > below;
+                if self.found.tally.events > enough || is_near_miss_above_margin {
                     continue;
                 }
                 let Some(base) = conditions.again(&base, seed, &mut self.found.tally) else {
