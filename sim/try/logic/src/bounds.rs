@@ -76,15 +76,15 @@ impl Bounds {
             // Nothing but the lease can keep the lock from other copies.
             false => Duration::ZERO,
         };
-        let has_death = named.iter().any(|it| it.kills_master());
-        let noticed = settings.servers.facts.replaces_after.filter(|_| has_death);
+        let kills_master = named.iter().any(|it| it.kills_master());
+        let replaces_after = settings.servers.facts.replaces_after.filter(|_| kills_master);
         let rounds = named.iter().map(|it| Named::most_rounds(*it, settings.has_verify));
         Self {
             limit: settings.limit,
             follows_lease: settings.limit_follows_lease,
             faults: rounds.fold(0, u32::saturating_add),
             // The election follows, and then the clients have to find the new master.
-            replacement: noticed.unwrap_or_default().saturating_mul(2),
+            replacement: replaces_after.unwrap_or_default().saturating_mul(2),
             recovery,
             max_wait: settings.max_wait.filter(|_| !plan.is_of_search()),
             rivals: settings.copies.len().saturating_sub(1) as u32,
@@ -106,10 +106,10 @@ impl Bounds {
             (None, None) => began + SLOW_START,
             (Some(request), None) => request + self.limit,
             (_, Some(grant)) => {
-                let each = self.until_replaced(expiry).min(self.longest_fault(expiry));
-                let last = self.stuck_after(Some(expiry.enough().min(LONGEST_LEASE)));
-                let all_faults = each.saturating_mul(self.faults);
-                grant + self.limit.saturating_add(all_faults).saturating_add(last)
+                let each_fault = self.until_replaced(expiry).min(self.longest_fault(expiry));
+                let after_last_fault = self.stuck_after(Some(expiry.enough().min(LONGEST_LEASE)));
+                let all_faults = each_fault.saturating_mul(self.faults);
+                grant + self.limit.saturating_add(all_faults).saturating_add(after_last_fault)
             }
         }
     }

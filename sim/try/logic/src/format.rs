@@ -173,7 +173,9 @@ const NEEDS: [(Need, &str); 8] = [
 ];
 
 fn names<T: PartialEq>(known: &[(T, &str)], values: &[T]) -> Vec<String> {
-    let name = |value: &T| known.iter().find(|it| it.0 == *value).map(|it| it.1.to_owned());
+    let name = |value: &T| {
+        known.iter().find(|(other, _)| *other == *value).map(|&(_, name)| name.to_owned())
+    };
     values.iter().filter_map(name).collect()
 }
 
@@ -192,6 +194,7 @@ struct RowKeys {
     needs: Vec<String>,
 }
 
+/// The rest of the row comes from the most similar row of that name, or the first of equal ones.
 fn read_row(keys: RowKeys) -> Result<Row, String> {
     let has_sequels = |row: &&Row| names(&SEQUELS, row.then) == keys.then;
     let has_needs = |row: &&Row| names(&NEEDS, row.needs) == keys.needs;
@@ -289,9 +292,9 @@ struct FactKeys {
 }
 
 fn read_facts(keys: FactKeys) -> Result<Facts, String> {
-    let need = |name: &String| match NEEDS.iter().find(|it| it.1 == name) {
+    let need = |name: &String| match NEEDS.iter().find(|(_, known)| *known == name) {
         Some((need, _)) => Ok(*need),
-        None => Err(format!("`{name}`: accepted are {}", NEEDS.map(|it| it.1).join(", "))),
+        None => Err(format!("`{name}`: accepted are {}", NEEDS.map(|(_, known)| known).join(", "))),
     };
     Ok(Facts {
         has: keys.has.iter().map(need).collect::<Result<_, _>>()?,

@@ -58,12 +58,14 @@ impl Servers {
         let living = |shard: &'s [String]| {
             shard.iter().map(String::as_str).filter(move |it| !dead.contains(it))
         };
-        let own = all.iter().find(|it| home.is_none_or(|home| it.iter().any(|it| it == home)))?;
-        let whole = [own].into_iter().chain(all).find(|it| living(it).count() == it.len());
-        let left = Vec::from_iter(living(whole.unwrap_or(own)));
+        let own =
+            all.iter().find(|shard| home.is_none_or(|home| shard.iter().any(|it| it == home)))?;
+        let intact = [own].into_iter().chain(all).find(|it| living(it).count() == it.len());
+        let left = Vec::from_iter(living(intact.unwrap_or(own)));
         let master =
             home.filter(|it| left.contains(it) && !self.facts.has(Need::IndependentServers));
-        master.or(left.first().copied()).filter(|_| left.len() > *needed)
+        let can_lose_one = left.len() > *needed;
+        master.or(left.first().copied()).filter(|_| can_lose_one)
     }
 }
 

@@ -123,9 +123,9 @@ impl Step {
 /// Returns the longest time for which a copy without the lock has sent nothing before its next
 /// request.
 pub fn longest_rest(steps: &[Step]) -> Duration {
-    let mut last = BTreeMap::new();
+    let mut last_step_at = BTreeMap::new();
     let rests = steps.iter().filter(|it| !it.kind.request.is_ping).filter_map(|step| {
-        let before = last.insert(step.copy, step.at).unwrap_or(steps[0].at);
+        let before = last_step_at.insert(step.copy, step.at).unwrap_or(steps[0].at);
         let has_rested = step.kind.state != State::Holding && step.follows_timer;
         has_rested.then(|| step.at.saturating_since(before))
     });
@@ -134,13 +134,13 @@ pub fn longest_rest(steps: &[Step]) -> Duration {
 
 /// Returns the median length of the holds that have ended with a release.
 pub fn usual_hold(steps: &[Step]) -> Duration {
-    let mut open = BTreeMap::new();
+    let mut held_since = BTreeMap::new();
     let mut lengths = Vec::new();
     for step in steps {
         if step.kind.phase == Phase::Start {
-            open.insert(step.copy, step.at);
+            held_since.insert(step.copy, step.at);
         } else if step.kind.phase == Phase::Done || step.is_release {
-            lengths.extend(open.remove(&step.copy).map(|it| step.at.saturating_since(it)));
+            lengths.extend(held_since.remove(&step.copy).map(|it| step.at.saturating_since(it)));
         }
     }
     lengths.sort_unstable();

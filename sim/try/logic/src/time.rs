@@ -46,8 +46,10 @@ pub fn rounded_up(time: Duration, unit: Duration) -> Duration {
 
 /// Writes the size of a fault, such as `0.3 s`.
 pub fn size_in_words(time: Duration) -> String {
+    /// A tenth of a second, in milliseconds.
+    const TENTH: u64 = 100;
     match millis(time) {
-        whole @ 100..1_000 if whole % 100 == 0 => format!("0.{} s", whole / 100),
+        ms @ TENTH..1_000 if ms % TENTH == 0 => format!("0.{} s", ms / TENTH),
         other => about(other),
     }
 }

@@ -33,12 +33,12 @@ pub fn doubts(
     settings: &Settings,
     log: &Log,
     verdict: &Verdict,
-    weak: &[Inconclusive],
+    inconclusive: &[Inconclusive],
 ) -> Vec<Doubt> {
     let run = Coverage { settings, log, observations: &log.observations, verdict };
     let by_holds = |doubt: Option<Doubt>| doubt.filter(|_| !log.is_of_rounds());
     let of_program = [
-        run.dead_kind(),
+        run.dead_command(),
         run.failing_write(),
         by_holds(run.unseen()),
         by_holds(run.keys()),
@@ -50,7 +50,7 @@ pub fn doubts(
         run.computing(),
         run.end(),
     ];
-    let weak = weak.iter().map(|one| {
+    let of_faults = inconclusive.iter().map(|one| {
         doubt(
             format!("The fault {} says little: {}.", in_words(one.fault), one.reason),
             one.next_step,
@@ -58,7 +58,7 @@ pub fn doubts(
     });
     let left_out = left_out(settings, log);
     let unmade = run.unmade(left_out.is_some());
-    of_program.into_iter().flatten().chain(weak).chain(left_out).chain(unmade).collect()
+    of_program.into_iter().flatten().chain(of_faults).chain(left_out).chain(unmade).collect()
 }
 
 /// Whether no copy has ever had the lock, and none has done anything that could stand for it.
@@ -153,10 +153,11 @@ impl Coverage<'_> {
     }
 
     /// The copies of one command can pass for a whole application.
-    fn dead_kind(&self) -> Option<Doubt> {
+    fn dead_command(&self) -> Option<Doubt> {
         let each = self.settings.copies_of_each.max(1);
-        let mut kinds = self.log.copies.chunks(each).filter(|_| self.log.copies.len() > each);
-        let dead = kinds.find(|copies| copies.iter().all(|it| it.failed))?.first()?;
+        let has_several_commands = self.log.copies.len() > each;
+        let mut commands = self.log.copies.chunks(each).filter(|_| has_several_commands);
+        let dead = commands.find(|copies| copies.iter().all(|it| it.failed))?.first()?;
         Some(doubt(
             format!("{} and each other copy of its command ended with an error.", dead.name),
             "Read its output, and correct that command.",
@@ -189,6 +190,7 @@ impl Coverage<'_> {
     fn rivals(&self) -> Option<Doubt> {
         const READ_OUTPUT: &str = "Read its output, and let the program survive that error.";
         let lacks_second_holder = self.observations.contention.holders.len() < 2;
+        let lacks_second_rival = self.observations.contention.rivals.len() < 2;
         let death = deaths(self.log).next().filter(|_| lacks_second_holder);
         match (&self.observations.refusal, death) {
             (Some((error, next_step)), _) if lacks_second_holder => Some(doubt(
@@ -198,12 +200,10 @@ impl Coverage<'_> {
             (_, Some(death)) => {
                 Some(doubt(format!("{death} No second copy got the lock."), READ_OUTPUT))
             }
-            _ if self.observations.contention.rivals.len() < 2 && !self.has_refused_rival() => {
-                Some(doubt(
-                    "No second copy asked for the lock.",
-                    "Run at least two copies (`--copies`), and let each ask for the lock.",
-                ))
-            }
+            _ if lacks_second_rival && !self.has_refused_rival() => Some(doubt(
+                "No second copy asked for the lock.",
+                "Run at least two copies (`--copies`), and let each ask for the lock.",
+            )),
             _ if self.log.copies.iter().all(|copy| copy.failed) => {
                 Some(doubt("Every copy ended with an error.", READ_OUTPUT))
             }

@@ -76,9 +76,9 @@ pub fn unused_majority(log: &Log, stuck_after: Duration) -> Option<Stuck> {
         matches!(it.kind.phase, Phase::Start | Phase::Done) || it.kind.request.is_of_shop
     })?;
     let last_fault = log.made.last()?;
-    let over = if last_fault.attempt.stays { died } else { last_fault.ended? };
+    let fault_over_at = if last_fault.attempt.stays { died } else { last_fault.ended? };
     let patience = stuck_after + longest_rest(&log.steps[..=last_fault.step]);
-    let at = lock.waits_since()?.max(last_hold.at).max(over) + patience;
+    let at = lock.waits_since()?.max(last_hold.at).max(fault_over_at) + patience;
     let detail = format!(
         "no copy got the lock for {} after {server} had died, although a majority of the servers was up",
         size_in_words(patience)

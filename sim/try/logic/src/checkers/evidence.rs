@@ -28,7 +28,7 @@ pub fn evidence(settings: &Settings, log: &Log) -> Evidence {
     }
     let mut writes = 0;
     let mut meetings = 0;
-    let mut writers = BTreeMap::new();
+    let mut last_writers = BTreeMap::new();
     let keys = log.lock_keys();
     let committed =
         log.traffic.committed().into_iter().map(|(place, _)| &log.traffic.exchanges[place]);
@@ -38,10 +38,11 @@ pub fn evidence(settings: &Settings, log: &Log) -> Evidence {
             // A new row is one that the other copies have not written.
             let data = (&access.place, if access.is_insert { &[][..] } else { &access.filter[..] });
             let whole = (&access.place, &[][..]);
-            let is_of_other_copy = |key| writers.get(&key).is_some_and(|it| *it != exchange.copy);
+            let is_of_other_copy =
+                |key| last_writers.get(&key).is_some_and(|it| *it != exchange.copy);
             has_met |= is_of_other_copy(data) || is_of_other_copy(whole);
             if access.is_write {
-                writers.insert(data, exchange.copy);
+                last_writers.insert(data, exchange.copy);
             }
         }
         writes += 1;
@@ -53,6 +54,7 @@ pub fn evidence(settings: &Settings, log: &Log) -> Evidence {
 }
 
 /// Returns the places and columns that a write changes, without the locks.
+/// An empty column stands for the place itself.
 /// The name of a procedure or a script stands for the data that it does not name.
 fn written_data<'r>(request: &'r Request, lock_keys: &BTreeSet<&str>) -> Vec<(&'r str, &'r str)> {
     let written = request.accesses.iter().filter(|it| it.is_write);
@@ -97,8 +99,8 @@ fn refused(Evidence { requests, writes, .. }: &Evidence) -> Option<Doubt> {
     };
     let all = Vec::from_iter(requests.values().flat_map(BTreeMap::keys));
     // A redirect can confirm an order, or lead to the login.
-    let least = if *writes == 0 { REDIRECTED } else { REFUSED };
-    if !all.is_empty() && all.iter().all(|it| **it >= least) {
+    let least_refusal = if *writes == 0 { REDIRECTED } else { REFUSED };
+    if !all.is_empty() && all.iter().all(|it| **it >= least_refusal) {
         return Some(doubt(
             format!("All requests of the load were answered with {}.", listed(all)),
             "Let the load send requests that the program accepts. `--date` sets the day of the run.",

@@ -43,6 +43,7 @@ pub fn check(settings: &Settings, log: &Log) -> Findings {
         None => progress::check(settings, log, &verdict, patience),
     };
 
+    // A run that a probe has broken off may leave work half done, so `--verify` may fail.
     safety.violations.retain(|it| it.kind != VERIFY || !log.rounds.is_broken_off);
     verdict.violations = [safety.violations, progress.violations].concat();
     verdict.violations.sort_by_key(|it| it.record);

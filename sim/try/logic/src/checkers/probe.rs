@@ -22,6 +22,12 @@ use crate::plan::{JobKind, Role, Round, Rounds, Workload};
 use crate::settings::Settings;
 use crate::time::size_in_words;
 
+/// A worker has no input if so many of its latest jobs have only asked an empty queue.
+const EMPTY_POLLS: usize = 2;
+
+/// With a server down, a copy gets so many turns besides its wait and a lease.
+const TURNS_WITH_SERVER_DOWN: u32 = 3;
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Probed {
     Recovered,
@@ -69,14 +75,16 @@ pub fn probed(settings: &Settings, log: &Log, rounds: &Rounds, played: &Played) 
             None => Probed::Recovered,
         };
     }
-    let is_first = log.rounds.played[0].began == played.began;
+    let is_first_round = log.rounds.played[0].began == played.began;
+    let may_have_run_out_unseen =
+        played.ran_out.is_some() && kind.is_finite && kind.idle.is_empty();
     // The first round of a run has all the work before it.
-    let has_work = !played.may_lack_work(jobs, kind, fleet)
-        || is_first && (played.ran_out.is_none() || !kind.is_finite || !kind.idle.is_empty());
+    let has_work =
+        !played.may_lack_work(jobs, kind, fleet) || is_first_round && !may_have_run_out_unseen;
     let has_no_input = |copy: &usize| {
         !fleet.is_service
             && !fleet.has_leader
-            && jobs.latest(*copy).take(2).all(|(_, job)| is_empty_poll(job, log, rounds))
+            && jobs.latest(*copy).take(EMPTY_POLLS).all(|(_, job)| is_empty_poll(job, log, rounds))
     };
     let may_still_expire = played.ended < healed + LONGEST_LEASE;
     if may_still_expire || !has_work || played.probed.iter().all(has_no_input) {
@@ -154,7 +162,8 @@ fn deadline(
         // server.
         most if round.keeps_server_down() => {
             let lease = workload.shortest_ttl.unwrap_or_default();
-            Some(healed + most.unwrap_or_default().max(LEAST_STUCK) + lease + 3 * turn)
+            let wait = most.unwrap_or_default().max(LEAST_STUCK);
+            Some(healed + wait + lease + TURNS_WITH_SERVER_DOWN * turn)
         }
         _ => None,
     }

@@ -63,7 +63,7 @@ pub fn check(
     judged: &Verdict,
     patience: Patience,
 ) -> CheckerResult {
-    let mut part = match why_waits_are_unseen(log) {
+    let mut result = match why_waits_are_unseen(log) {
         Some(reason) => {
             // A search has this run in its report.
             let is_of_search = log.plan.reading.infers_jobs && log.plan.is_of_search();
@@ -77,19 +77,21 @@ pub fn check(
     };
     let after_death =
         unused_majority(log, patience.stuck_after).filter(|_| why_waits_are_unseen(log).is_none());
+    // Any other lockout is only a warning.
+    let is_endless = true;
     let stuck = missing_releases(settings, log)
         .into_iter()
         .chain(stopped_work(log))
         .chain(after_death)
-        .chain(lockout(log, true))
+        .chain(lockout(log, is_endless))
         .chain(hang(settings, log));
     for Stuck { at, detail } in stuck {
         let record = log.run.history.records().partition_point(|it| it.at < at);
-        part.violations.push(Violation::new(StuckLock, at, RecordId(record as u32), detail));
-        part.unjudged.retain(|it| it.kind != StuckLock);
+        result.violations.push(Violation::new(StuckLock, at, RecordId(record as u32), detail));
+        result.unjudged.retain(|it| it.kind != StuckLock);
     }
-    part.warnings.extend(unseen_failover(log));
-    part
+    result.warnings.extend(unseen_failover(log));
+    result
 }
 
 fn why_waits_are_unseen(log: &Log) -> Option<&'static str> {
@@ -142,7 +144,8 @@ fn beside_real_servers(settings: &Settings, log: &Log, patience: Patience) -> Op
 /// Whether no copy has released the lock during a wait, and a holder was at work in its second
 /// half.
 fn has_leader(log: &Log, until: SimTime, wait: Duration) -> bool {
-    let last = |time| log.steps.iter().filter(move |it| it.at <= until && it.at + time >= until);
+    let steps_of_last =
+        |time| log.steps.iter().filter(move |it| it.at <= until && it.at + time >= until);
     let is_work = |Step { kind, .. }: &Step| {
         kind.phase == Phase::Sent
             && kind.state == State::Holding
@@ -150,8 +153,8 @@ fn has_leader(log: &Log, until: SimTime, wait: Duration) -> bool {
     };
     log.lock.last.lease().is_some()
         && !forgotten_locks(log).any(|it| it.until.is_some())
-        && !last(wait).any(|it| it.is_release)
-        && last(wait / 2).any(is_work)
+        && !steps_of_last(wait).any(|it| it.is_release)
+        && steps_of_last(wait / 2).any(is_work)
 }
 
 /// Returns the releases that a copy has never sent, or has sent where they free nothing.
@@ -179,9 +182,9 @@ fn missing_releases(settings: &Settings, log: &Log) -> Vec<Stuck> {
 /// Returns the end of a program's work, if a fault has brought it about.
 /// That needs no lock that fencepost knows.
 fn stopped_work(log: &Log) -> Option<Stuck> {
-    let made = log.made.iter().find(|it| it.aftermath.has_stopped)?;
-    let length = size_in_words(made.length(log.span.closed));
-    let detail = match made.attempt.keeps_server_down() {
+    let record = log.made.iter().find(|it| it.aftermath.has_stopped)?;
+    let length = size_in_words(record.length(log.span.closed));
+    let detail = match record.attempt.keeps_server_down() {
         true => format!(
             "the work under the lock stopped for {length} with one server down, although a majority was up. An error or a time-out of one server has to count as one missing vote"
         ),
@@ -189,7 +192,7 @@ fn stopped_work(log: &Log) -> Option<Stuck> {
             "the copies placed no further order in the {length} after the fault. Without it, they go on"
         ),
     };
-    Some(Stuck { at: made.ended.unwrap_or(log.span.closed), detail })
+    Some(Stuck { at: record.ended.unwrap_or(log.span.closed), detail })
 }
 
 /// Returns the end of an attempt after which only one copy has got the lock.
@@ -201,12 +204,12 @@ pub fn lockout(log: &Log, is_endless: bool) -> Option<Stuck> {
         expiry => expiry == Expiry::Never,
     };
     let mut all = log.made.iter().filter(|it| it.aftermath.is_locked_out);
-    let made = all.find(|it| it.aftermath.kept_for.is_some_and(outlasts) == is_endless)?;
-    let length = size_in_words(made.length(log.span.closed));
+    let record = all.find(|it| it.aftermath.kept_for.is_some_and(outlasts) == is_endless)?;
+    let length = size_in_words(record.length(log.span.closed));
     let detail = format!(
         "one copy failed to free the lock, and took it again and again. No other copy got it in the {length} after the fault"
     );
-    Some(Stuck { at: made.ended?, detail })
+    Some(Stuck { at: record.ended?, detail })
 }
 
 /// Returns the end of a program's work without any fault: a copy waits for another one that does

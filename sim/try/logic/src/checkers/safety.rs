@@ -44,19 +44,22 @@ pub const fn why_no_holds(log: &Log) -> NoHolds {
 /// Some notes of a copy are inferred from its requests.
 pub fn check(log: &Log, judged: &Verdict) -> CheckerResult {
     let shop = &log.observations.shop;
-    let open: &[_] = match log.plan.reading.infers_holds || log.lacks_holds() {
+    // These kinds of violations need exact holds.
+    let unseen_kinds: &[_] = match log.plan.reading.infers_holds || log.lacks_holds() {
         true if has_lasting_harm(log) => &[StaleWrite],
         true => &[TwoHolders, StaleWrite],
         false => &[],
     };
-    let is_own = |kind| !matches!(kind, StuckLock | LongWait) && !open.contains(&kind);
+    let is_judged_here =
+        |kind| !matches!(kind, StuckLock | LongWait) && !unseen_kinds.contains(&kind);
     // `POST /take` needs no lock, so it cannot be stale.
     let has_writes = shop.has_token_on_order || shop.has_order_without_token;
-    let violations = judged.violations.iter().filter(|it| is_own(it.kind));
+    let violations = judged.violations.iter().filter(|it| is_judged_here(it.kind));
     let violations = violations.filter(|it| it.kind != StaleWrite || has_writes).cloned();
-    let unjudged = judged.unjudged.iter().filter(|it| is_own(it.kind)).cloned();
-    let unused = (!shop.is_used).then_some((Oversell, "the shop was never used"));
-    let reasons = open.iter().map(|kind| (*kind, why_no_holds(log).in_words())).chain(unused);
+    let unjudged = judged.unjudged.iter().filter(|it| is_judged_here(it.kind)).cloned();
+    let unused_shop = (!shop.is_used).then_some((Oversell, "the shop was never used"));
+    let reasons =
+        unseen_kinds.iter().map(|kind| (*kind, why_no_holds(log).in_words())).chain(unused_shop);
     let unseen = reasons.map(|(kind, reason)| Unjudged::new(kind, reason.to_owned()));
     CheckerResult {
         violations: violations.chain(failed_verify(log)).collect(),
@@ -73,18 +76,19 @@ fn has_lasting_harm(log: &Log) -> bool {
         return false;
     };
     let holds = judge::holds(&log.run.history);
-    let overtaken =
+    let overtaken_at =
         |hold: &Hold| holds.iter().map(|it| it.from).find(|at| hold.from < *at && *at < hold.until);
     let faults = || log.run.faults.iter().filter_map(|it| Some((it.began_at?, &it.fault)));
     let is_undisturbed = |hold: &&Hold| {
-        let until = overtaken(hold).unwrap_or(hold.until);
+        let until = overtaken_at(hold).unwrap_or(hold.until);
         faults().all(|(at, it)| at > until || at + it.length.unwrap_or_default() < hold.from)
     };
     let is_of_victim = |hold: &Hold| {
         let name = log.run.history.name(hold.node);
         faults().any(|(at, it)| at < hold.from && it.action.nodes().first() == Some(&name))
     };
-    let (lost, kept): (Vec<&Hold>, Vec<_>) = holds.iter().partition(|it| overtaken(it).is_some());
+    let (lost, kept): (Vec<&Hold>, Vec<_>) =
+        holds.iter().partition(|it| overtaken_at(it).is_some());
     let lost = Vec::from_iter(lost.into_iter().filter(is_undisturbed));
     !lost.is_empty()
         && lost.into_iter().all(is_of_victim)

@@ -64,7 +64,7 @@ fn blind_spots(settings: &Settings, log: &Log) -> impl Iterator<Item = String> {
     let has_own_data = settings.has_verify && !shop.is_used;
     let sees_writes = log.steps.last().is_some_and(|it| it.writes > 0) || log.shows_data();
     let mut named = log.made.iter().filter_map(|it| log.plan.named().get(it.entry));
-    let has_points = has_own_data && named.any(|it| it.interrupts_work());
+    let has_five_points = has_own_data && named.any(|it| it.interrupts_work());
     let is_searched = log.plan.is_of_search() && log.span.time == Time::Virtual;
     let searches_unseen_data = is_searched && has_own_data && !sees_data(log);
     let follows_clock = has_trigger(log, Trigger::Time) && !has_trigger(log, Trigger::Look);
@@ -79,8 +79,8 @@ fn blind_spots(settings: &Settings, log: &Log) -> impl Iterator<Item = String> {
             "`--verify` read no server and no file that the run has changed. So it may pass on any data.",
         ),
         (log.plan.reading.infers_holds, inferred_holds(settings, log)),
-        ((searches_unseen_data || has_points) && !sees_writes, UNSEEN_DATA),
-        (has_points && sees_writes, FIVE_POINTS),
+        ((searches_unseen_data || has_five_points) && !sees_writes, UNSEEN_DATA),
+        (has_five_points && sees_writes, FIVE_POINTS),
         (
             shop.has_token_on_order && !shop.has_token_on_read,
             "The orders have a token and the reads have none. A late order can then arrive between the next holder's read and its \
@@ -94,7 +94,7 @@ fn blind_spots(settings: &Settings, log: &Log) -> impl Iterator<Item = String> {
             log.host.leaves_data() && !settings.has_setup,
             "Without `--setup`, each run begins with the data that the last one has left.",
         ),
-        (has_own_data && follows_clock && !sees_writes && !has_points, BY_CLOCK),
+        (has_own_data && follows_clock && !sees_writes && !has_five_points, BY_CLOCK),
         (
             fails_alike,
             "`--verify` fails in the same way on untouched data. Check that command, unless it asks for an order.",
@@ -120,7 +120,9 @@ pub fn misuses(settings: &Settings, log: &Log) -> Vec<String> {
         .next()
         .filter(|_| log.plan.rounds().is_none())
         .map(|it| describe(it, settings, log) + ".");
-    let kept = lockout(log, false).map(|Stuck { detail, .. }| {
+    // An endless lockout is a stuck lock, which `progress` reports.
+    let is_endless = false;
+    let kept = lockout(log, is_endless).map(|Stuck { detail, .. }| {
         format!("Under a fault, {detail}. Let the copies rest for longer than the lease to see whether such a lock ends.")
     });
     outside.into_iter().chain(stays).chain(kept).collect()

@@ -79,10 +79,11 @@ impl Job {
     fn completed_kind(&self, workload: &Workload) -> Option<usize> {
         let fleet = workload.fleet_of(self.copy);
         let kinds = workload.kinds.iter().enumerate();
-        let whole = kinds.filter(|(_, it)| it.fleet == fleet && it.writes.is_subset(&self.writes));
+        let complete =
+            kinds.filter(|(_, it)| it.fleet == fleet && it.writes.is_subset(&self.writes));
         // The first of equal kinds wins. It is the most frequent one.
         let (place, _) =
-            whole.rev().max_by_key(|(_, it)| (it.writes.len(), it.takes == self.takes))?;
+            complete.rev().max_by_key(|(_, it)| (it.writes.len(), it.takes == self.takes))?;
         Some(place)
     }
 }
@@ -119,8 +120,8 @@ impl Jobs {
     pub fn done(&self, kind: usize) -> impl Iterator<Item = &Job> + Clone {
         self.worked
             .iter()
-            .map(|it| &self.all[*it])
-            .filter(move |it| it.work.is_some_and(|it| it.kind == kind))
+            .map(|place| &self.all[*place])
+            .filter(move |job| job.work.is_some_and(|work| work.kind == kind))
     }
 
     /// The process of a copy has ended, or nobody waits for its job any longer.
@@ -156,10 +157,11 @@ impl Jobs {
         let shape = request.shape();
         let fleet = &workload.fleets[workload.fleet_of(copy)];
         let id = |nth| StepId { request: request.statement.name.clone(), shape, nth };
+        let first_of_shape = || id(0);
         let is_opening = fleet.opening == Some(shape);
-        let Some(job) = self.open_job(copy) else { return (id(0), is_opening) };
+        let Some(job) = self.open_job(copy) else { return (first_of_shape(), is_opening) };
         let Some(last) = job.steps.last().map(|it| &traffic.exchanges[it.exchange]) else {
-            return (id(0), false);
+            return (first_of_shape(), false);
         };
         let is_retry = last.request.shape() == shape
             && last.server == server
@@ -176,8 +178,10 @@ impl Jobs {
         } else {
             has_committed || has_rested || is_retry && job.is_refused
         };
-        if is_opening && is_turn_over && !last.lacks_script() {
-            return (id(0), true);
+        // After `NOSCRIPT`, the same job sends its request again.
+        let begins_job = is_opening && is_turn_over && !last.lacks_script();
+        if begins_job {
+            return (first_of_shape(), true);
         }
         let earlier = job.steps.iter().rfind(|it| it.id.shape == shape);
         let nth = match earlier {
@@ -188,6 +192,7 @@ impl Jobs {
         (id(nth), false)
     }
 
+    /// Ends the last job of a copy, and begins its next one.
     fn begin(&mut self, copy: usize, call: Option<usize>, at: SimTime) {
         self.end(copy);
         self.of_copies.entry(copy).or_default().push(self.all.len());
@@ -226,8 +231,8 @@ impl Jobs {
         let exchange @ Exchange { copy, request, sent, .. } = &traffic.exchanges[place];
         let last = self
             .open_job(*copy)
-            .and_then(|it| it.exchanges.last())
-            .map(|it| &traffic.exchanges[*it]);
+            .and_then(|job| job.exchanges.last())
+            .map(|last| &traffic.exchanges[*last]);
         let is_in_batch =
             last.is_some_and(|it| (it.connection, it.sent) == (exchange.connection, *sent));
         let (step, begins_job) =
@@ -252,6 +257,7 @@ impl Jobs {
             // It may come from the watchdog of an earlier job.
             Role::Renewal => return,
             Role::Take => {
+                // The request counts as refused until `settle` sees its grant.
                 job.is_refused = true;
                 job.takes.insert(shape);
                 job.first_take.get_or_insert(*sent);
@@ -284,7 +290,9 @@ impl Jobs {
         // Most writes of a large batch are in its transaction.
         let is_uncommitted =
             reply.as_ref().is_some_and(|it| it.is_in_transaction) && request.control.is_none();
-        if !job.has_sent_write || is_uncommitted || job.writes.contains(&request.shape()) {
+        let commits_nothing_new =
+            !job.has_sent_write || is_uncommitted || job.writes.contains(&request.shape());
+        if commits_nothing_new {
             return;
         }
         let settled = job.exchanges.iter().copied().filter(|it| !self.open.contains_key(it));

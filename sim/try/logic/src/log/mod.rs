@@ -153,12 +153,12 @@ impl Log {
     /// Returns the keys that are locks and no data.
     /// On a real server, the copies have inserted them twice or with a lease.
     pub fn lock_keys(&self) -> BTreeSet<&str> {
-        let mut made = BTreeSet::new();
-        let locks = self.claims().filter(|it| !made.insert(&it.place) || it.ttl.is_some());
+        let mut inserted = BTreeSet::new();
+        let locks = self.claims().filter(|it| !inserted.insert(&it.place) || it.ttl.is_some());
         // A node of ZooKeeper can have the name of the shop's stock.
         let of_servers = self.traffic.exchanges.iter().filter(|it| !it.is_of_shop);
         let named = BTreeSet::from_iter(
-            of_servers.flat_map(|it| &it.request.accesses).map(|it| &*it.place),
+            of_servers.flat_map(|it| &it.request.accesses).map(|access| &*access.place),
         );
         let held = self.lock.keys.iter().map(String::as_str).filter(|it| named.contains(it));
         held.chain(locks.map(|it| &*it.place)).collect()
@@ -171,7 +171,7 @@ impl Log {
             .exchanges
             .iter()
             .filter(|it| it.has_written() && !it.request.statement.is_sql());
-        granted.flat_map(|it| &it.request.accesses).filter(|it| it.is_insert)
+        granted.flat_map(|it| &it.request.accesses).filter(|access| access.is_insert)
     }
 
     /// Whether no copy has printed a line of the protocol.
@@ -210,7 +210,8 @@ impl Log {
         let kind = &rounds.workload.kinds[round.kind];
         let earlier = &kind.steps[..kind.place_of(&round.step)?];
         let sentence = round.sentence(played.copy + 1, played.size, &played.request);
-        Some(match earlier.last().is_some_and(|it| it.role == Role::Release) {
+        let follows_release = earlier.last().is_some_and(|it| it.role == Role::Release);
+        Some(match follows_release {
             true => sentence.replacen(" before `", " after its release and before `", 1),
             false => sentence,
         })
@@ -233,13 +234,13 @@ impl Log {
     }
 
     /// Says what an attempt has done to which copy, and where.
-    pub fn sentence(&self, made: &AttemptRecord) -> String {
-        let attempt = &made.attempt;
-        let copy = self.steps[made.step].copy;
-        let begins = made.began + attempt.moment.delay;
-        let past = self.steps.partition_point(|it| it.at < begins).max(made.step + 1);
-        let steps = if attempt.kills_copy() { &self.steps[..past] } else { &self.steps[..] };
-        let place = whereabouts(steps, copy, past);
+    pub fn sentence(&self, record: &AttemptRecord) -> String {
+        let attempt = &record.attempt;
+        let copy = self.steps[record.step].copy;
+        let begins = record.began + attempt.moment.delay;
+        let past_steps = self.steps.partition_point(|it| it.at < begins).max(record.step + 1);
+        let steps = if attempt.kills_copy() { &self.steps[..past_steps] } else { &self.steps[..] };
+        let place = whereabouts(steps, copy, past_steps);
         let rivals = match attempt.new_rival {
             _ if self.plan.series().is_some_and(|it| it.times_rivals) => {
                 " The other copies woke up at that moment."
@@ -247,7 +248,7 @@ impl Log {
             Some(Arrival::AtRisk | Arrival::AtFault) => " The other copies started anew meanwhile.",
             _ => "",
         };
-        attempt.sentence(copy + 1, made.size, &place, made.was_slow) + rivals
+        attempt.sentence(copy + 1, record.size, &place, record.was_slow) + rivals
     }
 
     /// Returns the plan as a user keeps it. It says after which grant each attempt first began, so
@@ -255,8 +256,9 @@ impl Log {
     pub fn saved_plan(&self) -> Plan {
         let mut plan = self.plan.clone();
         if let Faults::AtMoments(series) = &mut plan.faults {
-            for made in self.made.iter().rev() {
-                series.attempts[made.entry].began_after = Some(self.steps[made.step].grants);
+            // An attempt can have several records. The earliest one overwrites the others.
+            for record in self.made.iter().rev() {
+                series.attempts[record.entry].began_after = Some(self.steps[record.step].grants);
             }
         }
         plan

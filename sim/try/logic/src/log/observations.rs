@@ -66,7 +66,8 @@ impl Observations {
     pub fn standstill(&self, lock: &LockState) -> Option<(usize, SimTime)> {
         let has_turns = lock.is_held() && self.contention.last_release > SimTime::ZERO;
         let waiter = lock.copies.iter().position(|it| has_turns && it.waits_since.is_some());
-        let copy = waiter.or(self.statements.blocked().map(|it| it.0))?;
-        Some((copy, self.contention.first_grant.map(|_| self.contention.last_grant)?))
+        let copy = waiter.or(self.statements.blocked().map(|(copy, _)| *copy))?;
+        let has_grants = self.contention.first_grant.is_some();
+        has_grants.then_some((copy, self.contention.last_grant))
     }
 }

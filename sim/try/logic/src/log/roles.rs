@@ -49,7 +49,8 @@ impl Log {
         let verified = shapes(&|it| self.is_verified(it));
         let mut roles = self.lock_roles(&writes, &verified);
         // An order that is first `new` and then `paid` looks undone too.
-        if effective.iter().all(|it| roles.contains_key(it)) {
+        let all_look_like_locks = effective.iter().all(|it| roles.contains_key(it));
+        if all_look_like_locks {
             roles.retain(|shape, _| !verified.contains(shape));
         }
         let is_work_known =
@@ -99,12 +100,13 @@ impl Log {
         let Some(access) = written(write) else { return false };
         let command = write.request.statement.name.to_lowercase();
         let says_only_ok = write.reply.as_ref().is_some_and(|it| it.rows == [["OK"]]);
-        if access.is_insert || !PLAIN_SETS.contains(&&*command) || !says_only_ok {
+        let always_succeeds = !access.is_insert && PLAIN_SETS.contains(&&*command) && says_only_ok;
+        if !always_succeeds {
             return true;
         }
         let before =
             self.traffic.exchanges.iter().rfind(|it| it.copy == write.copy && it.sent < write.sent);
-        before.is_some_and(|it| it.request.accesses.iter().any(|it| it.place == access.place))
+        before.is_some_and(|look| look.request.accesses.iter().any(|it| it.place == access.place))
     }
 
     /// Whether `--verify` names the table or the key of a write.
@@ -135,6 +137,7 @@ fn sequences<'l>(writes: &[Write<'l>]) -> Vec<Sequence<'l>> {
         let columns = if is_update {
             Vec::from_iter(access.columns.iter().map(|(name, _)| name.as_str()))
         } else {
+            // Any other write counts for the whole key or table.
             vec![""]
         };
         for column in columns {
@@ -149,7 +152,8 @@ fn sequences<'l>(writes: &[Write<'l>]) -> Vec<Sequence<'l>> {
     all
 }
 
-/// Returns the roles in a sequence whose first write is undone again and again, or expires.
+/// Returns the role of each shape in a sequence whose first write is undone again and again, or
+/// expires.
 fn undone(sequence: &Sequence<'_>, verified: &BTreeSet<u64>) -> Vec<(u64, Role)> {
     let Write { shape: take, exchange: first } = sequence[0];
     let others = BTreeSet::from_iter(sequence.iter().map(|it| it.shape).filter(|it| *it != take));
@@ -161,11 +165,11 @@ fn undone(sequence: &Sequence<'_>, verified: &BTreeSet<u64>) -> Vec<(u64, Role)>
         let ended = turns.clone().filter(|it| it.shape == shape).count();
         let ends_most_turns = 2 * ended > turns.count();
         // A leader renews many times after one take.
-        let is_last = ends_most_turns && own.len() <= 2 * takes;
+        let is_last_of_turn = ends_most_turns && own.len() <= 2 * takes;
         // `--verify` may ask the service, and name no table.
         let may_be_verified =
             verified.contains(&shape) || verified.is_empty() && first.request.statement.is_sql();
-        if is_last && can_undo(first, &own, may_be_verified) {
+        if is_last_of_turn && can_undo(first, &own, may_be_verified) {
             Role::Release
         } else {
             Role::Renewal
@@ -191,10 +195,11 @@ fn can_undo(take: &Exchange, later: &[&Exchange], is_verified: bool) -> bool {
         let removes = ["del", "rem", "unlink"].iter().any(|it| name.contains(it));
         return !is_verified && (removes || later[0].request.is_script());
     }
+    // A value that only one write has set is not known to be constant, so it has to look empty.
     let may_mean_free = |value: &str| later.len() > 1 || EMPTY.contains(&value);
     let is_constant =
         undo.columns.iter().all(|(_, value)| value.as_deref().is_some_and(may_mean_free))
-            && later.iter().filter_map(|it| written(it)).all(|it| it.columns == undo.columns);
+            && later.iter().filter_map(|it| written(it)).all(|other| other.columns == undo.columns);
     let has_same_columns =
         undo.columns.iter().all(|(name, _)| taken.columns.iter().any(|(own, _)| own == name));
     // A write of the data needs both signs.

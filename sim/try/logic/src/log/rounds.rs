@@ -95,7 +95,8 @@ impl Played {
                 .any(|it| self.is_served_by(it, kind))
         };
         let left = Vec::from_iter(self.probed.iter().copied().filter(|it| !is_served(it)));
-        if self.needs_each || left.len() == self.probed.len() { left } else { Vec::new() }
+        let is_none_served = left.len() == self.probed.len();
+        if self.needs_each || is_none_served { left } else { Vec::new() }
     }
 
     /// Whether the probe may have failed because the work has run out.
@@ -120,9 +121,10 @@ impl Played {
 
     /// Returns the last job on the item, if each one since the fault was refused.
     pub fn still_refused<'j>(&self, jobs: &'j Jobs, kind: &JobKind) -> Option<&'j Job> {
+        let names_item = |job: &Job| job.item.is_some() && job.item == self.item;
         let mut later = jobs.all[self.first_job..]
             .iter()
-            .filter(|it| it.item.is_some() && it.item == self.item && Some(it.began) > self.healed);
+            .filter(|it| names_item(it) && Some(it.began) > self.healed);
         let are_all_refused = later.clone().all(|it| it.is_refused && !has_found_nothing(it, kind));
         if are_all_refused { later.next_back() } else { None }
     }
@@ -161,22 +163,26 @@ impl Played {
             && kind.rivals.get(round.rival).is_some_and(|it| it.has_other_item);
         let until = self.healed.filter(|_| round.is_delay()).unwrap_or(self.ended);
         // Before a worker has its item, it shares only the place from which it gets one.
-        let before_item =
+        let is_before_item =
             kind.steps.iter().take_while(|it| !it.names_item).any(|it| it.id == round.step);
-        let is_at_queue = before_item
+        let is_at_queue = is_before_item
             && !fleet.is_service
             && self.rivals(jobs, !has_other_item, until).next().is_some();
         // All jobs may share a counter of requests.
         // A rival has to get as far as its item, or ask for a lock.
         let is_in_time = |rival: &Job| {
-            let named = rival.item.as_ref().map(|it| rival.names[it]);
-            let asked = rival.first_take.is_some_and(|it| it <= until);
-            before_item || asked || named.is_none_or(|it| it <= until) || !round.is_delay()
+            let named_at = rival.item.as_ref().map(|item| rival.names[item]);
+            let has_asked = rival.first_take.is_some_and(|it| it <= until);
+            is_before_item
+                || has_asked
+                || named_at.is_none_or(|it| it <= until)
+                || !round.is_delay()
         };
         is_at_queue || self.rivals(jobs, has_other_item, until).any(is_in_time)
     }
 
     /// Returns the jobs of other copies that have named the same data, no later than `until`.
+    /// `has_other_item` selects those on another item, instead of those on the round's item.
     pub fn rivals<'j>(
         &'j self,
         jobs: &'j Jobs,
@@ -195,20 +201,21 @@ impl Played {
             // A fault can end a job before it has named the data that it shares.
             let may_have_same_data =
                 own.work.is_none() && !rival.names.is_empty() && until == self.ended;
-            let is_there = has_same_data || may_have_same_data;
-            rival.copy != self.copy && is_at_work && is_there && has_same_item != has_other_item
+            let shares_data = has_same_data || may_have_same_data;
+            let has_wanted_item = has_same_item != has_other_item;
+            rival.copy != self.copy && is_at_work && shares_data && has_wanted_item
         })
     }
 }
 
 /// Whether a job has ended as those do that find their item sold out.
 fn has_found_nothing(job: &Job, kind: &JobKind) -> bool {
-    let is_known = kind
+    let is_like_idle_job = kind
         .idle
         .iter()
         .any(|it| it.path.is_subset(&job.path) && (it.is_refused || !job.is_refused));
     // A service may answer a repeated request in a way that its load never shows.
     let has_got_locks =
         kind.idle.is_empty() && job.call.is_some() && !job.is_refused && !job.exchanges.is_empty();
-    job.is_over && (is_known || has_got_locks)
+    job.is_over && (is_like_idle_job || has_got_locks)
 }

@@ -26,6 +26,7 @@ pub struct Statements {
 }
 
 impl Statements {
+    /// Notes a statement that waits for its answer, and follows the locks of sessions.
     pub fn sent(
         &mut self,
         copy: usize,
@@ -50,7 +51,8 @@ impl Statements {
         self.unanswered.insert(connection, (copy, statement.clone()));
     }
 
-    /// Returns whether a job begins with this answer. `is_synced` says whether the server has synced its disk for it.
+    /// Notes the error or the hidden write that an answer shows, and returns whether a job begins
+    /// with it. `is_synced` says whether the server has synced its disk for it.
     pub fn answered(
         &mut self,
         connection: ConnectionId,
@@ -80,7 +82,7 @@ impl Statements {
 
     /// Returns a copy whose SQL has no answer yet, and that statement. A standby may wait for the lock of a session for ever.
     pub fn blocked(&self) -> Option<&(usize, Statement)> {
-        self.unanswered.values().find(|it| it.1.is_sql() && !it.1.is_of_session_lock)
+        self.unanswered.values().find(|(_, sent)| sent.is_sql() && !sent.is_of_session_lock)
     }
 
     /// Returns the name and the error of a write that has never succeeded.

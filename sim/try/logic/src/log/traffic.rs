@@ -55,8 +55,8 @@ impl Exchange {
         let says_no = reply
             .rows
             .first()
-            .and_then(|it| it.first())
-            .is_some_and(|it| ["0", "f", "false", "NULL"].contains(&it.as_str()));
+            .and_then(|row| row.first())
+            .is_some_and(|value| ["0", "f", "false", "NULL"].contains(&value.as_str()));
         let is_refused = if self.locks_rows() { reply.count == 0 } else { says_no };
         self.has_succeeded() && !is_refused
     }
@@ -75,8 +75,8 @@ impl Exchange {
     pub fn lacks_script(&self) -> bool {
         self.reply
             .as_ref()
-            .and_then(|it| it.error.as_ref())
-            .is_some_and(|it| it.contains("NOSCRIPT"))
+            .and_then(|reply| reply.error.as_ref())
+            .is_some_and(|error| error.contains("NOSCRIPT"))
     }
 
     /// Whether it has changed something, at least until the end of its transaction. A conditional write can succeed and
@@ -111,9 +111,9 @@ impl Call {
     }
 
     /// Whether the copy was serving this call when it sent a request. The last instant counts too.
-    pub(crate) fn spans(&self, step: &Exchange) -> bool {
-        self.copy == step.copy
-            && self.at <= step.sent
-            && self.ended().is_none_or(|it| it >= step.sent)
+    pub(crate) fn spans(&self, exchange: &Exchange) -> bool {
+        self.copy == exchange.copy
+            && self.at <= exchange.sent
+            && self.ended().is_none_or(|it| it >= exchange.sent)
     }
 }

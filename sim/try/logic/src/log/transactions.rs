@@ -12,10 +12,14 @@ struct Transaction<'t> {
     is_open: bool,
     /// The places of its writes among the exchanges.
     writes: Vec<usize>,
-    /// Each has its name, and the number of writes before it.
-    savepoints: Vec<(&'t str, usize)>,
+    savepoints: Vec<Savepoint<'t>>,
     /// The places of the commands that Redis has queued.
     queued: Vec<usize>,
+}
+
+struct Savepoint<'t> {
+    name: &'t str,
+    writes_before: usize,
 }
 
 impl Traffic {
@@ -34,13 +38,14 @@ impl Traffic {
             let writes = transaction.follow(&self.exchanges, place, &mut prepared);
             all.extend(writes.into_iter().map(|it| (it, exchange)));
         }
-        all.sort_by_key(|it| it.1.done);
+        all.sort_by_key(|(_, commit)| commit.done);
         all
     }
 }
 
 impl<'t> Transaction<'t> {
-    /// Returns the writes that the request at this place commits. `prepared` has those that wait for their second phase.
+    /// Applies the request at this place to the transaction, and returns the writes that it
+    /// commits. `prepared` has those that wait for their second phase.
     fn follow(
         &mut self,
         exchanges: &'t [Exchange],
@@ -61,11 +66,14 @@ impl<'t> Transaction<'t> {
             }
             Some(Control::CommitAndBegin) => (committed, self.is_open) = (take(self).writes, true),
             Some(Control::Rollback) => *self = Self::default(),
-            Some(Control::Savepoint(name)) => self.savepoints.push((name, self.writes.len())),
+            Some(Control::Savepoint(name)) => {
+                self.savepoints.push(Savepoint { name, writes_before: self.writes.len() });
+            }
             Some(Control::RollbackTo(name)) => {
+                // The savepoint itself stays, so a further rollback can name it.
                 let kept = self.savepoint(name).map_or(0, |it| it + 1);
                 self.savepoints.truncate(kept);
-                self.writes.truncate(self.savepoints.last().map_or(0, |it| it.1));
+                self.writes.truncate(self.savepoints.last().map_or(0, |it| it.writes_before));
             }
             Some(Control::Release(name)) => {
                 self.savepoints.truncate(self.savepoint(name).unwrap_or(usize::MAX))
@@ -88,7 +96,7 @@ impl<'t> Transaction<'t> {
 
     /// A name means its latest savepoint.
     fn savepoint(&self, name: &str) -> Option<usize> {
-        self.savepoints.iter().rposition(|it| it.0 == name)
+        self.savepoints.iter().rposition(|it| it.name == name)
     }
 
     /// The reply to `EXEC` has the replies to the queued commands.

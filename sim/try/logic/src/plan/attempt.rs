@@ -167,8 +167,8 @@ impl Attempt {
     }
 
     pub fn kills_copy(&self) -> bool {
-        !self.hits_servers() && matches!(self.row.act, Act::Kill | Act::PowerLoss)
-            || self.row.then.contains(&Then::ClientKilled)
+        let kills_target = matches!(self.row.act, Act::Kill | Act::PowerLoss);
+        kills_target && !self.hits_servers() || self.row.then.contains(&Then::ClientKilled)
     }
 
     /// `size` is what the fault has reached.
@@ -185,8 +185,10 @@ impl Attempt {
     }
 
     /// Says what happened to the copy with this number, and where.
+    /// `was_slow` says whether the faults of [`Self::slow`] have begun.
     pub fn sentence(&self, copy: usize, size: Duration, place: &str, was_slow: bool) -> String {
         let (Row { act, in_words, detail, .. }, time) = (self.row, seconds(size));
+        let has_met_rival = self.until == Until::RivalSendsIt && Some(size) < self.size;
         let first = match act {
             _ if self.hits_servers() => {
                 let detail = if detail.is_empty() {
@@ -200,14 +202,14 @@ impl Attempt {
                 "Each copy waited before `{}`, to send it at the same time as another copy",
                 self.moment.kind.request.name
             ),
-            Act::Pause if self.until == Until::RivalSendsIt && Some(size) < self.size => format!(
+            Act::Pause if has_met_rival => format!(
                 "Copy {copy} stopped for {time}, and then sent `{}` at the same time as another copy",
                 self.moment.kind.request.name
             ),
             Act::Pause => format!("Copy {copy} stopped for {time} {place}"),
             Act::Cut | Act::CutFromServers => format!(
                 "Copy {copy} was cut off from {} for {time} {place}",
-                self.moment.kind.request.statement.as_ref().map_or("the servers", |it| &it.0)
+                self.moment.kind.request.statement.as_ref().map_or("the servers", |(name, _)| name)
             ),
             Act::SlowDisk => format!(
                 "The server waited {time} for its disk at `{}` of copy {copy}",
@@ -241,7 +243,7 @@ impl Attempt {
         ];
         let more: Vec<String> = more
             .iter()
-            .filter(|it| !it.0.is_zero())
+            .filter(|(size, _)| !size.is_zero())
             .map(|(size, words)| format!("{words} {}", seconds(*size)))
             .collect();
         if more.is_empty() {

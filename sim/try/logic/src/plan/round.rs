@@ -102,7 +102,9 @@ impl Rounds {
     /// Says what the last round does. Any copy can meet its fault.
     pub fn comment(&self) -> String {
         let last = self.list.last().filter(|_| self.most.is_none());
-        let sentence = last.map(|it| it.sentence(1, it.size, &it.step.request)).unwrap_or_default();
+        let any_copy = 1;
+        let sentence =
+            last.map(|it| it.sentence(any_copy, it.size, &it.step.request)).unwrap_or_default();
         sentence.replace("Copy 1", "A copy").replace("copy 1", "a copy")
     }
 }
@@ -151,8 +153,8 @@ impl Round {
 
     /// Returns the round without a rival, if its fault can also break a job off by itself.
     pub fn alone(&self) -> Option<Self> {
-        (!self.is_delay() && self.hits_waiter.is_none() && !self.is_alone)
-            .then(|| Self { is_alone: true, ..self.clone() })
+        let needs_rival = self.is_delay() || self.hits_waiter.is_some();
+        (!needs_rival && !self.is_alone).then(|| Self { is_alone: true, ..self.clone() })
     }
 
     pub fn is_sum(&self) -> bool {
@@ -191,7 +193,10 @@ impl Round {
             Row { act: Act::SlowMessage, .. } => {
                 format!("Each message of copy {copy} took {} longer.", size_in_words(self.size))
             }
-            _ => self.attempt(request).sentence(copy, size, &place, true),
+            _ => {
+                let was_slow = true;
+                self.attempt(request).sentence(copy, size, &place, was_slow)
+            }
         };
         match (self.hits_waiter, self.is_last_piece) {
             (Some(_), _) => fault + " Another copy was in the middle of its work.",

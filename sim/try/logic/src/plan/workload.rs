@@ -158,11 +158,11 @@ impl Roles {
     /// Returns the key or the table that a request writes, without its ids.
     pub fn place_of(request: &Request) -> Option<String> {
         let place = &request.accesses.iter().find(|it| it.is_write)?.place;
-        let parts = place.split(':').filter(|it| !it.contains(|c: char| c.is_ascii_digit()));
+        let without_ids = place.split(':').filter(|it| !it.contains(|c: char| c.is_ascii_digit()));
         Some(if request.statement.is_sql() {
             format!("table {place}")
         } else {
-            Vec::from_iter(parts).join(":")
+            Vec::from_iter(without_ids).join(":")
         })
     }
 
@@ -211,7 +211,8 @@ impl Workload {
 impl JobStep {
     /// Whether a fault here can do what it cannot do at the steps around it.
     pub fn matters(&self) -> bool {
-        self.is_shared || self.commits || self.role > Role::SideWrite
+        let changes_lock_or_data = self.role > Role::SideWrite;
+        self.is_shared || self.commits || changes_lock_or_data
     }
 }
 
@@ -238,20 +239,20 @@ impl JobKind {
     pub fn slow_entry(&self) -> Option<usize> {
         let own = self.steps.iter().position(|it| it.names_item || it.role == Role::Take);
         own.or_else(|| self.steps.iter().position(|it| it.is_shared))
-            .filter(|it| self.steps[*it].latest > SLOW_ENTRY)
+            .filter(|place| self.steps[*place].latest > SLOW_ENTRY)
     }
 
     /// Returns the places of the writes with which the job acts on what it has read: each first
     /// write after a read or a commit.
     pub fn first_writes(&self) -> Vec<usize> {
         let mut all = Vec::new();
-        let mut is_first = true;
+        let mut awaits_first_write = true;
         for (place, step) in self.steps.iter().enumerate() {
-            if step.role == Role::Write && is_first {
+            if step.role == Role::Write && awaits_first_write {
                 all.push(place);
-                is_first = false;
+                awaits_first_write = false;
             }
-            is_first |= step.commits || step.role == Role::Read && step.is_shared;
+            awaits_first_write |= step.commits || step.role == Role::Read && step.is_shared;
         }
         all
     }
@@ -263,8 +264,9 @@ impl JobKind {
                 self.steps[..**place].iter().rev().take_while(|it| it.role != Role::Write);
             since_write.any(|it| it.role == Role::Read && it.is_shared)
         };
-        let all = self.first_writes();
-        &self.steps[all.iter().rfind(follows_read).or(all.last()).copied().unwrap_or_default()]
+        let writes = self.first_writes();
+        let place = writes.iter().rfind(follows_read).or(writes.last());
+        &self.steps[place.copied().unwrap_or_default()]
     }
 }
 

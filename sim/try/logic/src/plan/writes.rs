@@ -42,8 +42,10 @@ fn sent<'s>(steps: &'s [Step], request: &'s Request) -> impl Iterator<Item = usi
 fn writes_of_order(steps: &[Step]) -> Option<BTreeSet<&Request>> {
     let mut jobs: BTreeMap<(u32, usize), BTreeSet<&Request>> = BTreeMap::new();
     for step in steps.iter().filter(|it| it.is(Phase::Sent, Purpose::Write)) {
-        jobs.entry((step.own_grants, step.copy)).or_default().insert(&step.kind.request);
+        let job = (step.own_grants, step.copy);
+        jobs.entry(job).or_default().insert(&step.kind.request);
     }
+    // Of equal jobs, the one after the fewest grants wins.
     jobs.into_values().rev().max_by_key(BTreeSet::len)
 }
 
@@ -61,20 +63,20 @@ fn last_reads(steps: &[Step], copy: usize) -> Vec<Step> {
 impl Writes {
     pub fn of(steps: &[Step]) -> Option<Self> {
         let order = writes_of_order(steps)?;
-        // The rarest of these writes marks the orders.
+        // The rarest of these writes marks the orders. Of equally rare ones, the earliest does.
         let places = order
             .iter()
-            .map(|it| Vec::from_iter(sent(steps, it)))
-            .min_by_key(|it| (it.len(), it[0]))?;
+            .map(|request| Vec::from_iter(sent(steps, request)))
+            .min_by_key(|places| (places.len(), places[0]))?;
         let (&last, earlier) = places.split_last()?;
         let copy = steps[last].copy;
-        let before = earlier.iter().copied().rfind(|it| steps[*it].copy == copy);
+        let previous_order = earlier.iter().copied().rfind(|it| steps[*it].copy == copy);
         let senders = BTreeSet::from_iter(places.iter().map(|it| steps[*it].copy));
         Some(Self {
             counts: order.into_iter().map(|it| (it.clone(), sent(steps, it).count())).collect(),
             is_repeated: places.len() > senders.len(),
             grants: steps[last].grants,
-            last_reads: last_reads(&steps[before.unwrap_or(0)..last], copy),
+            last_reads: last_reads(&steps[previous_order.unwrap_or(0)..last], copy),
         })
     }
 
@@ -145,7 +147,7 @@ impl Orders {
     pub fn have_gone_on(&self, since: SimTime) -> bool {
         // A refused job can still send two writes: one to take the lock, and one to free it.
         let does_work = self.writes.values().filter(|it| it.last >= since).count() > 2;
-        let lost = usize::from(does_work);
-        self.writes.values().all(|it| it.left <= lost || it.last >= since)
+        let may_be_lost = usize::from(does_work);
+        self.writes.values().all(|it| it.left <= may_be_lost || it.last >= since)
     }
 }

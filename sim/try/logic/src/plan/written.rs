@@ -215,8 +215,8 @@ impl WrittenMoment {
             delay,
             conditions: conditions(&mut moment.clone())
                 .iter()
-                .filter(|it| *it.1)
-                .map(|it| it.0.to_owned())
+                .filter(|(_, is_set)| **is_set)
+                .map(|(name, _)| (*name).to_owned())
                 .collect(),
             at_least: Least {
                 grants,
@@ -259,9 +259,9 @@ impl WrittenMoment {
             ..Moment::default()
         };
         let mut flags = conditions(&mut moment);
-        let accepted = flags.each_ref().map(|it| it.0).join(", ");
+        let accepted = flags.each_ref().map(|(name, _)| *name).join(", ");
         for name in &self.conditions {
-            let Some((_, flag)) = flags.iter_mut().find(|it| it.0 == name) else {
+            let Some((_, flag)) = flags.iter_mut().find(|(known, _)| *known == name) else {
                 return Err(format!("`{name}` is no condition: accepted are {accepted}"));
             };
             **flag = true;
@@ -287,7 +287,9 @@ fn comment(attempt: &Attempt) -> String {
     let end =
         (attempt.until != Until::Size).then_some(" A rival's work can end the fault earlier.");
     // Any copy can meet the fault.
-    let sentence = attempt.sentence(1, attempt.size.unwrap_or_default(), &step, true);
+    let any_copy = 1;
+    let was_slow = true;
+    let sentence = attempt.sentence(any_copy, attempt.size.unwrap_or_default(), &step, was_slow);
     sentence.replace("Copy 1", "A copy").replace("copy 1", "a copy")
         + &delay.unwrap_or_default()
         + end.unwrap_or_default()

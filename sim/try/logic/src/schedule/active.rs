@@ -54,13 +54,13 @@ pub struct Turn<'t> {
     pub copies: &'t [String],
     pub bounds: &'t Bounds,
     /// Whether the run has finished no attempt yet.
-    pub is_first: bool,
+    pub is_first_attempt: bool,
     pub commands: &'t mut Commands,
 }
 
 /// The attempt that lasts.
 pub struct Active {
-    pub made: AttemptRecord,
+    pub record: AttemptRecord,
     baseline: Arc<Baseline>,
     pub faults: Injected,
     successors: Successors,
@@ -74,41 +74,41 @@ pub struct Active {
 }
 
 impl Active {
-    pub fn begin(made: AttemptRecord, baseline: Arc<Baseline>, turn: &mut Turn<'_>) -> Self {
+    pub fn begin(record: AttemptRecord, baseline: Arc<Baseline>, turn: &mut Turn<'_>) -> Self {
         let view = turn.view;
-        let begins = made.began + made.attempt.moment.delay;
-        let step = &view.steps[made.step];
+        let begins = record.began + record.attempt.moment.delay;
+        let step = &view.steps[record.step];
         let mut active = Self {
             faults: Injected::new(begins),
-            successors: Successors::new(&made, view),
-            recovery: Recovery::new(&made, turn.is_first, &baseline, view),
+            successors: Successors::new(&record, view),
+            recovery: Recovery::new(&record, turn.is_first_attempt, &baseline, view),
             danger: Danger::new(step.copy, &baseline, view),
             paused_holder: None,
             orders: 0,
             restarts: 0,
             later_waits: 0,
             baseline,
-            made,
+            record,
         };
-        let attempt = &active.made.attempt;
+        let attempt = &active.record.attempt;
         match active.place(step, turn).first_faults() {
             Some(_) if attempt.until == Until::RivalSendsIt => {
-                active.await_rival(&view.steps[active.made.step..], turn);
+                active.await_rival(&view.steps[active.record.step..], turn);
             }
             Some(placed) => {
                 active.faults.back = view.now + placed.back.unwrap_or(placed.over);
                 let first = active.faults.add(placed, attempt, view.now, turn.commands);
                 active.faults.awaiting = first.filter(|_| attempt.until != Until::Size);
-                active.made.fault = first;
+                active.record.fault = first;
                 active.slow_down(step, turn);
-                if active.made.attempt.new_rival == Some(Arrival::AtRisk) {
+                if active.record.attempt.new_rival == Some(Arrival::AtRisk) {
                     active.remove_rivals(turn);
                 }
             }
             // The fault has no target.
             None => {
-                active.made.ended = Some(view.now);
-                active.made.aftermath.is_settled = true;
+                active.record.ended = Some(view.now);
+                active.record.aftermath.is_settled = true;
             }
         }
         active
@@ -116,7 +116,7 @@ impl Active {
 
     fn place<'p>(&'p self, step: &'p Step, turn: &Turn<'p>) -> Place<'p> {
         Place {
-            attempt: &self.made.attempt,
+            attempt: &self.record.attempt,
             baseline: &self.baseline,
             copies: turn.copies,
             step,
@@ -134,16 +134,16 @@ impl Active {
         let view = turn.view;
         let now = view.now;
         let steps = &view.steps[view.steps.len() - new..];
-        if self.made.ended.is_some() || now < self.faults.begins {
+        if self.record.ended.is_some() || now < self.faults.begins {
             return false;
         }
         if now > self.faults.delays_until() {
             self.danger.releases.delayed.clear();
         }
-        self.made.aftermath.has_overlap |= view.lock.holders().len() > 1;
+        self.record.aftermath.has_overlap |= view.lock.holders().len() > 1;
         self.danger.follow(
             new,
-            &self.made,
+            &self.record,
             self.successors.copy,
             &self.faults,
             &self.baseline,
@@ -151,51 +151,54 @@ impl Active {
         );
         let mut has_changed = steps.iter().any(|step| self.slow_down(step, turn));
         has_changed |= self.meet(steps, turn) || self.begin_pair(steps, turn);
-        let has_event = self.follow(activity, steps, view);
-        if self.made.attempt.is_named() {
-            return self.end_if_over(has_event, turn);
+        let has_ending_event = self.follow(activity, steps, view);
+        if self.record.attempt.is_named() {
+            return self.end_if_over(has_ending_event, turn);
         }
-        if has_event || now >= self.faults.begins + self.made.size {
+        if has_ending_event || now >= self.faults.begins + self.record.size {
             has_changed |= self.end_first_fault(turn);
         }
         has_changed |= self.resume_holder(activity, turn);
-        let has_expired = self.made.attempt.kills_copy() && activity.contains(&Activity::Expired);
+        let has_expired = self.record.attempt.kills_copy() && activity.contains(&Activity::Expired);
         has_changed |= self.restart_rivals(self.danger.is_unprotected || has_expired, turn);
         self.await_recovery(turn) || has_changed
     }
 
+    /// Notes the grants, orders and writes.
     /// Returns whether one of these events ends the first fault.
     fn follow(&mut self, activity: &[Activity], steps: &[Step], view: &View<'_>) -> bool {
         let now = view.now;
-        let mut has_event = false;
+        let mut has_ending_event = false;
         if let Some(written) = &mut self.recovery.written {
             for step in steps {
                 written.follow(step);
-                has_event |= self.successors.follow_statement(step, self.made.attempt.until);
+                has_ending_event |=
+                    self.successors.follow_statement(step, self.record.attempt.until);
             }
         }
         for &one in activity {
             self.orders += u32::from(matches!(one, Activity::Ordered(_)));
-            if matches!(one, Activity::Acquired(_)) && self.made.aftermath.first_grant.is_none() {
-                self.made.aftermath.first_grant = Some(now);
-                if self.made.attempt.row.then.contains(&Then::MasterDiesAtGrant) {
+            if matches!(one, Activity::Acquired(_)) && self.record.aftermath.first_grant.is_none() {
+                self.record.aftermath.first_grant = Some(now);
+                if self.record.attempt.row.then.contains(&Then::MasterDiesAtGrant) {
                     self.faults.over = now + self.faults.over.saturating_since(self.faults.begins);
                 }
             }
-            let is_over = now > self.faults.over && self.danger.releases.delayed.is_empty();
-            self.recovery.follow(one, is_over, &self.baseline, view);
+            let are_faults_over = now > self.faults.over && self.danger.releases.delayed.is_empty();
+            self.recovery.follow(one, are_faults_over, &self.baseline, view);
             let written = self.recovery.written.as_ref();
-            has_event |= self.faults.awaiting.is_some()
-                && self.successors.follow(one, &mut self.made, &self.baseline, written, view);
+            has_ending_event |= self.faults.awaiting.is_some()
+                && self.successors.follow(one, &mut self.record, &self.baseline, written, view);
         }
-        has_event
+        has_ending_event
     }
 
     /// Ends a named fault that is over. Returns whether a fault has ended.
+    /// The lasting faults end earlier if the grant at which the master dies does not come.
     ///
     /// The next named fault begins in the next hold, since the stock would not last for a recovery
     /// after each.
-    fn end_if_over(&mut self, has_event: bool, turn: &mut Turn<'_>) -> bool {
+    fn end_if_over(&mut self, has_ending_event: bool, turn: &mut Turn<'_>) -> bool {
         let now = turn.view.now;
         let is_blocked = self.successors.awaits_death()
             && !turn.view.lock.is_held()
@@ -203,38 +206,40 @@ impl Active {
         let is_over = match self.faults.awaiting {
             None => now >= self.faults.over,
             Some(_) => {
-                self.successors.has_waited(&mut self.made, turn.bounds, turn.view) || has_event
+                self.successors.has_waited(&mut self.record, turn.bounds, turn.view)
+                    || has_ending_event
             }
         };
         if !is_over {
             return is_blocked && self.end_lasting(turn);
         }
-        let first = self.faults.awaiting.take().filter(|_| !self.made.attempt.stays);
+        let first = self.faults.awaiting.take().filter(|_| !self.record.attempt.stays);
         self.faults.lasting.extend(first.filter(|it| !self.faults.lasting.contains(it)));
         self.end_lasting(turn);
-        if self.made.attempt.size.is_none() {
-            self.made.size = self.made.length(now);
+        if self.record.attempt.size.is_none() {
+            self.record.size = self.record.length(now);
         }
-        self.made.ended = Some(now);
-        self.made.aftermath.is_settled = true;
+        self.record.ended = Some(now);
+        self.record.aftermath.is_settled = true;
         true
     }
 
     /// Ends the attempt when the copies have recovered, or have had the time for it.
+    /// It ends the lasting faults first, and updates the aftermath while it waits.
     /// Returns whether a fault has ended.
     fn await_recovery(&mut self, turn: &mut Turn<'_>) -> bool {
         let view = turn.view;
         let now = view.now;
         let is_settled = self.faults.absences.is_empty()
             && !self.wants_pair(now)
-            && self.recovery.is_done(&self.made, &self.faults, &self.baseline, view);
+            && self.recovery.is_done(&self.record, &self.faults, &self.baseline, view);
         if is_settled && self.end_lasting(turn) {
             return true;
         }
-        let near_miss = self.danger.near_miss(&self.made, self.later_waits, &self.baseline, view);
+        let near_miss = self.danger.near_miss(&self.record, self.later_waits, &self.baseline, view);
         let is_over = is_settled
-            || now > self.recovery.deadline(&self.made, &self.faults, &self.baseline, view);
-        let aftermath = &mut self.made.aftermath;
+            || now > self.recovery.deadline(&self.record, &self.faults, &self.baseline, view);
+        let aftermath = &mut self.record.aftermath;
         let since_fault = |at: SimTime| at.saturating_since(self.faults.begins);
         aftermath.near_miss = near_miss;
         aftermath.behind = self.danger.releases.behind.map(|it| it.map(since_fault));
@@ -251,7 +256,7 @@ impl Active {
         let written = self.recovery.written.as_ref();
         // A service has no work once its load has ended.
         let may_have_work = view.load.is_none_or(|it| it.ended.is_none());
-        let aftermath = &mut self.made.aftermath;
+        let aftermath = &mut self.record.aftermath;
         aftermath.kept_for = self.recovery.kept_for;
         aftermath.is_locked_out = self.recovery.is_locked_out(view);
         aftermath.has_finished =
@@ -260,9 +265,10 @@ impl Active {
             && may_have_work
             && self.recovery.has_stopped(&self.faults, &self.baseline, view);
         aftermath.is_settled = is_settled;
-        self.made.ended = Some(view.now);
+        self.record.ended = Some(view.now);
     }
 
+    /// Ends these faults. The recovery counts from now.
     fn end(&mut self, faults: Vec<FaultId>, turn: &mut Turn<'_>) {
         faults.into_iter().for_each(|it| turn.commands.end(it));
         self.faults.over = turn.view.now;
@@ -282,28 +288,28 @@ impl Active {
     /// Returns whether that fault has lasted until now.
     fn end_first_fault(&mut self, turn: &mut Turn<'_>) -> bool {
         let Some(fault) = self.faults.awaiting.take() else { return false };
-        self.made.size = self.made.size.min(turn.view.now.saturating_since(self.faults.begins));
+        self.record.size = self.record.size.min(turn.view.now.saturating_since(self.faults.begins));
         self.end(vec![fault], turn);
         true
     }
 
     /// Begins the faults at the write, if this step is their moment. Returns whether it is.
     fn slow_down(&mut self, step: &Step, turn: &mut Turn<'_>) -> bool {
-        let attempt = &self.made.attempt;
+        let attempt = &self.record.attempt;
         let now = turn.view.now;
-        let is_first = now == self.made.began;
+        let has_just_begun = now == self.record.began;
         let is_own = match attempt.moment.kind.state {
-            _ if attempt.kills_copy() => !is_first,
+            _ if attempt.kills_copy() => !has_just_begun,
             State::Idle => true,
             _ => step.copy == self.successors.copy,
         };
-        let is_due = !self.made.was_slow && attempt.slow != Sum::default();
+        let is_due = !self.record.was_slow && attempt.slow != Sum::default();
         if !(is_due && is_own && self.may_write_next(step)) {
             return false;
         }
-        let pause = (attempt.moment.delay + self.made.size).saturating_sub(INSTANT);
+        let pause = (attempt.moment.delay + self.record.size).saturating_sub(INSTANT);
         let not_before =
-            if is_first && attempt.row.act == Act::Pause { pause } else { Duration::ZERO };
+            if has_just_begun && attempt.row.act == Act::Pause { pause } else { Duration::ZERO };
         for placed in self.place(step, turn).at_write(not_before) {
             let since = now + placed.begins;
             let fault = self.faults.add(placed, attempt, now, turn.commands);
@@ -312,7 +318,7 @@ impl Active {
                     fault.map(|pause| PausedHolder { pause, since, resumes: None });
             }
         }
-        self.made.was_slow = true;
+        self.record.was_slow = true;
         self.recovery.start_again();
         true
     }
@@ -336,7 +342,7 @@ impl Active {
         let Some(holder) = self.paused_holder.take_if(|it| it.follow(activity, hold, now)) else {
             return false;
         };
-        let length = &mut self.made.attempt.slow.pause;
+        let length = &mut self.record.attempt.slow.pause;
         let lasted = now.saturating_since(holder.since);
         let is_early = lasted < *length;
         if is_early {
@@ -349,17 +355,18 @@ impl Active {
     /// Lets the copy go on if a rival is about to send the same statement. Returns whether it is.
     fn meet(&mut self, steps: &[Step], turn: &mut Turn<'_>) -> bool {
         let has_met = self.is_race()
-            && steps.iter().any(|it| it.kind == self.made.attempt.moment.kind)
+            && steps.iter().any(|it| it.kind == self.record.attempt.moment.kind)
             && self.end_first_fault(turn);
-        self.made.pairs += usize::from(has_met);
+        self.record.pairs += usize::from(has_met);
         has_met
     }
 
     /// No further pair follows if a lock keeps the rivals from the statement, or if the copies send
     /// it no more.
     fn wants_pair(&self, now: SimTime) -> bool {
-        let Some(planned) = self.made.attempt.pairs else { return false };
-        let has_pairs_left = (1..planned.count).contains(&self.made.pairs);
+        let Some(planned) = self.record.attempt.pairs else { return false };
+        // The range begins at 1, because `begin` arranges the first pair.
+        let has_pairs_left = (1..planned.count).contains(&self.record.pairs);
         // A wait can end without a pair. Two waits for each pair are a rough allowance for that.
         let has_waits_left = self.later_waits / 2 < planned.count;
         has_pairs_left && has_waits_left && now < self.faults.over + self.baseline.length
@@ -370,7 +377,8 @@ impl Active {
         let is_due = self.faults.awaiting.is_none()
             && self.wants_pair(turn.view.now)
             && turn.view.running().count() > 1;
-        let place = steps.iter().position(|it| is_due && it.kind == self.made.attempt.moment.kind);
+        let place =
+            steps.iter().position(|it| is_due && it.kind == self.record.attempt.moment.kind);
         let Some(place) = place else { return false };
         self.later_waits += 1;
         self.await_rival(&steps[place..], turn);
@@ -384,15 +392,15 @@ impl Active {
         self.faults.begins = now;
         self.faults.over = now;
         if steps[1..].iter().any(|it| it.kind == steps[0].kind) {
-            self.made.size = Duration::ZERO;
+            self.record.size = Duration::ZERO;
             self.danger.has_rival = true;
-            self.made.pairs += 1;
+            self.record.pairs += 1;
         } else {
-            self.made.size = self.made.attempt.size.unwrap_or_default();
+            self.record.size = self.record.attempt.size.unwrap_or_default();
             let placed = self.place(&steps[0], turn).first_faults();
             self.faults.awaiting =
-                placed.and_then(|it| self.faults.add(it, &self.made.attempt, now, turn.commands));
-            self.made.fault = self.made.fault.or(self.faults.awaiting);
+                placed.and_then(|it| self.faults.add(it, &self.record.attempt, now, turn.commands));
+            self.record.fault = self.record.fault.or(self.faults.awaiting);
         }
     }
 
@@ -433,34 +441,34 @@ impl Active {
     /// Returns the copy whose order the store holds back.
     /// The network could not let it go at an event.
     pub fn late_copy(&self) -> Option<usize> {
-        (self.faults.awaiting.is_some() && self.made.attempt.row.act == Act::LateWrite)
+        (self.faults.awaiting.is_some() && self.record.attempt.row.act == Act::LateWrite)
             .then_some(self.successors.copy)
     }
 
     /// Whether two copies shall send their statement at the same instant.
     pub fn is_race(&self) -> bool {
-        self.made.attempt.until == Until::RivalSendsIt
+        self.record.attempt.until == Until::RivalSendsIt
     }
 
     /// Returns when a fault ends if no event comes before.
     pub fn next_time(&self) -> Option<SimTime> {
-        resumes_at(&self.made).or_else(|| self.paused_holder?.resumes)
+        resumes_at(&self.record).or_else(|| self.paused_holder?.resumes)
     }
 
     /// Returns the real server that is stalled, and until when.
     pub fn stalled_server(&self) -> Option<(&str, SimTime)> {
-        let (server, _) = self.made.attempt.moment.kind.request.statement.as_ref()?;
-        let until = self.faults.begins + self.made.size;
+        let (server, _) = self.record.attempt.moment.kind.request.statement.as_ref()?;
+        let until = self.faults.begins + self.record.size;
         if self.is_race() && self.faults.awaiting.is_none() {
             return Some((server, until + SLOW_STATEMENT));
         }
-        (self.made.attempt.row.act == Act::SlowDisk).then_some((server, until))
+        (self.record.attempt.row.act == Act::SlowDisk).then_some((server, until))
     }
 
     /// Returns the least time between two answers of the shop.
     pub fn shop_interval(&self) -> Duration {
         let is_busy = self.orders > MANY_ORDERS
-            && !self.made.attempt.is_named()
+            && !self.record.attempt.is_named()
             && (self.baseline.hold < SLOW_SHOP || self.baseline.facts.is_role);
         // The slow shop must not use up a short lease. A twentieth is a cautious share.
         if is_busy { SLOW_SHOP.min(self.baseline.expiry.enough() / 20) } else { Duration::ZERO }
@@ -469,20 +477,22 @@ impl Active {
     /// Whether more requests of the load would show nothing new before the fault is over.
     /// `steps` counts those of the run.
     pub fn has_enough_load(&self, steps: usize, now: SimTime) -> bool {
-        let attempt = &self.made.attempt;
+        let attempt = &self.record.attempt;
         let requests = ENOUGH_REQUESTS.saturating_mul(self.baseline.steps_of_grant);
         let is_disturbed = now < self.faults.over || self.recovery.grants == 0;
         let needs_all_orders = attempt.moment.is_before_last_write() || attempt.pairs.is_some();
         let has_seen_enough = attempt.kills_copy()
             || attempt.hits_servers()
-            || steps > self.made.step.saturating_add(requests);
+            || steps > self.record.step.saturating_add(requests);
         attempt.is_named() || (is_disturbed && !needs_all_orders && has_seen_enough)
     }
 
     /// A copy has ended with an error. Returns when it starts again, as it would under systemd.
+    /// The recovery then has to wait for that start.
     pub fn restart(&mut self, copies: usize, now: SimTime) -> Option<SimTime> {
         self.restarts += 1;
-        let is_cut_off = self.made.attempt.hits_servers() || self.made.attempt.row.act == Act::Cut;
+        let is_cut_off =
+            self.record.attempt.hits_servers() || self.record.attempt.row.act == Act::Cut;
         let back = if is_cut_off { self.faults.back.max(now) } else { now };
         if self.restarts > MOST_RESTARTS_EACH * copies {
             return None;
@@ -498,12 +508,13 @@ impl Active {
     pub fn break_off(mut self, have_all_ended: bool, now: SimTime) -> AttemptRecord {
         let has_gone_on = match &self.recovery.written {
             Some(written) => written.have_gone_on(self.faults.over),
-            None => self.made.aftermath.first_grant.is_some(),
+            None => self.record.aftermath.first_grant.is_some(),
         };
-        self.made.aftermath.has_finished = have_all_ended && now >= self.faults.over && has_gone_on;
-        if self.made.attempt.is_named() && self.made.attempt.size.is_none() {
-            self.made.size = self.made.length(now);
+        self.record.aftermath.has_finished =
+            have_all_ended && now >= self.faults.over && has_gone_on;
+        if self.record.attempt.is_named() && self.record.attempt.size.is_none() {
+            self.record.size = self.record.length(now);
         }
-        self.made
+        self.record
     }
 }

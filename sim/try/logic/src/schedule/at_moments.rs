@@ -39,12 +39,13 @@ pub struct AtMoments<'p> {
     /// The number of tries that the last attempt has had.
     tries: u32,
     /// The number of attempts that are over.
-    made: usize,
+    finished: usize,
 }
 
 impl<'p> AtMoments<'p> {
     pub fn new(series: &'p Series) -> Self {
-        let attempts = series.attempts.iter().enumerate().filter(|_| series.most != Some(0));
+        let allows_attempts = series.most != Some(0);
+        let attempts = series.attempts.iter().enumerate().filter(|_| allows_attempts);
         let due = |(entry, attempt): (usize, &Attempt)| Due {
             entry,
             tries: 0,
@@ -57,7 +58,7 @@ impl<'p> AtMoments<'p> {
             due: attempts.map(due).collect(),
             rivals: Rivals::default(),
             tries: 0,
-            made: 0,
+            finished: 0,
         }
     }
 
@@ -66,6 +67,7 @@ impl<'p> AtMoments<'p> {
     }
 
     /// Returns the attempt that begins at this step, if there is one.
+    /// The stopped rivals then run again.
     pub fn next(
         &mut self,
         place: usize,
@@ -99,13 +101,15 @@ impl<'p> AtMoments<'p> {
         let is_at_leader = view.lock.home.is_some() && view.lock.home == step.server;
         for (place, due) in self.due.iter_mut().enumerate() {
             let attempt = &self.series.attempts[due.entry];
-            let is_at = attempt.moment.is_at(step) || (due.may_move && has_moved(attempt, step));
-            let misses = is_at_leader && attempt.needs_copy_at_follower(&self.series.baseline);
+            let is_at_moment =
+                attempt.moment.is_at(step) || (due.may_move && has_moved(attempt, step));
+            let is_at_wrong_server =
+                is_at_leader && attempt.needs_copy_at_follower(&self.series.baseline);
             // The pairs need all orders of a run.
-            let is_late = attempt.pairs.is_some() && self.made > 0;
+            let is_late = attempt.pairs.is_some() && self.finished > 0;
             // In a changed program, it would take the turn of an attempt that the failure needs.
             let is_spare = self.is_saved && attempt.began_after.is_none();
-            if !is_at || misses || is_late || is_spare {
+            if !is_at_moment || is_at_wrong_server || is_late || is_spare {
                 continue;
             }
             if due.skips == 0 {
@@ -134,27 +138,28 @@ impl<'p> AtMoments<'p> {
 
     /// An attempt is over.
     /// It comes again after a near miss, and some attempts are the last of their run.
-    pub fn close(&mut self, made: &AttemptRecord, settings: &Settings, view: &View<'_>) {
-        let aftermath = made.aftermath;
-        self.made += 1;
+    pub fn close(&mut self, record: &AttemptRecord, settings: &Settings, view: &View<'_>) {
+        let aftermath = record.aftermath;
+        self.finished += 1;
         // A pool would mostly lend the same connection again. A stall changes that.
-        if aftermath.near_miss.is_some_and(|it| it != NearMiss::Pooled) && self.tries < MOST_TRIES {
-            let may_move = made.attempt.moment != self.series.attempts[made.entry].moment;
+        let is_worth_repeating = aftermath.near_miss.is_some_and(|it| it != NearMiss::Pooled);
+        if is_worth_repeating && self.tries < MOST_TRIES {
+            let may_move = record.attempt.moment != self.series.attempts[record.entry].moment;
             self.due.push(Due {
-                entry: made.entry,
+                entry: record.entry,
                 tries: self.tries,
                 skips: self.tries - 1,
                 may_move,
             });
         }
-        if self.is_last(made, settings, view) {
+        if self.is_last(record, settings, view) {
             self.due.clear();
         }
     }
 
     /// Whether no attempt may follow this one in its run.
-    fn is_last(&self, made: &AttemptRecord, settings: &Settings, view: &View<'_>) -> bool {
-        let AttemptRecord { attempt, aftermath, .. } = made;
+    fn is_last(&self, record: &AttemptRecord, settings: &Settings, view: &View<'_>) -> bool {
+        let AttemptRecord { attempt, aftermath, .. } = record;
         let facts = &self.series.baseline.facts;
         // A lock that its copy has failed to free would keep the rivals out.
         let has_recovered = aftermath.is_settled && aftermath.kept_for.is_none();
@@ -163,11 +168,16 @@ impl<'p> AtMoments<'p> {
         // A failover and a counter that has gone back would change the results of later attempts.
         let has_memory = facts.has(Need::Replicas) || (view.lock.has_tokens && !facts.has_sessions);
         let has_changed_servers =
-            made.has_target() && attempt.hits_servers() && (may_be_away || has_memory);
+            record.has_target() && attempt.hits_servers() && (may_be_away || has_memory);
         let has_lost = self.series.ends_at_loss && view.observations.shop.has_sold_twice;
         let may_have_lost_data = aftermath.has_overlap && (settings.has_verify || has_lost);
-        let is_at_limit = view.is_half_full() || self.series.most == Some(self.made);
-        !has_recovered || has_changed_servers || may_have_lost_data || made.pairs > 1 || is_at_limit
+        let is_at_limit = view.is_half_full() || self.series.most == Some(self.finished);
+        let has_several_pairs = record.pairs > 1;
+        !has_recovered
+            || has_changed_servers
+            || may_have_lost_data
+            || has_several_pairs
+            || is_at_limit
     }
 }
 

@@ -61,7 +61,7 @@ impl Danger {
     pub fn follow(
         &mut self,
         new: usize,
-        made: &AttemptRecord,
+        record: &AttemptRecord,
         copy: usize,
         faults: &Injected,
         baseline: &Baseline,
@@ -76,22 +76,24 @@ impl Danger {
         };
         self.has_rival |= now <= faults.over && view.running().any(is_rival);
         self.has_rival_held |=
-            now <= faults.begins + made.size && view.lock.holders().iter().any(|it| *it != copy);
+            now <= faults.begins + record.size && view.lock.holders().iter().any(|it| *it != copy);
         self.is_outdated |= (0..new).any(|later| {
             let past = &view.steps[..view.steps.len() - later];
-            relies_on_old_answer(past, &made.attempt, copy, faults.begins, baseline)
+            relies_on_old_answer(past, &record.attempt, copy, faults.begins, baseline)
         });
         // `have_resumed_sessions` gives the reason for the third.
-        if now > faults.back && now < faults.back + baseline.facts.lease.unwrap_or_default() / 3 {
+        let is_soon_after_outage =
+            now > faults.back && now < faults.back + baseline.facts.lease.unwrap_or_default() / 3;
+        if is_soon_after_outage {
             let answers = steps
                 .iter()
                 .filter(|it| it.kind.phase == Phase::Coming && !it.kind.request.is_of_shop);
             self.reconnected.extend(answers.map(|it| it.copy));
         }
-        let is_on_half = 2 * view.lock.servers_with_lock >= baseline.facts.servers.len();
+        let is_on_half_of_servers = 2 * view.lock.servers_with_lock >= baseline.facts.servers.len();
         let others_keep_it = baseline.facts.has(Need::IndependentServers)
-            && made.attempt.row.act != Act::Pause
-            && (!view.lock.is_held() || is_on_half);
+            && record.attempt.row.act != Act::Pause
+            && (!view.lock.is_held() || is_on_half_of_servers);
         self.is_unprotected |=
             unprotected(&view.lock, baseline) > self.unprotected_before && !others_keep_it;
     }
@@ -107,30 +109,31 @@ impl Danger {
     /// `later_waits` says how often a copy has waited for a rival after the first pair.
     pub fn near_miss(
         &self,
-        made: &AttemptRecord,
+        record: &AttemptRecord,
         later_waits: usize,
         baseline: &Baseline,
         view: &View<'_>,
     ) -> Option<NearMiss> {
         let has_tokens = view.lock.has_tokens && !baseline.has_unfenced_order;
-        if made.aftermath.has_overlap {
+        if record.aftermath.has_overlap {
             None
-        } else if made.attempt.pairs.is_some() {
+        } else if record.attempt.pairs.is_some() {
             // Only the last statement of a run may go alone.
-            (baseline.has_rare_rivals() && later_waits > made.pairs).then_some(NearMiss::Unrivalled)
+            (baseline.has_rare_rivals() && later_waits > record.pairs)
+                .then_some(NearMiss::Unrivalled)
         } else if self.is_unprotected {
             Some(NearMiss::Unprotected)
-        } else if !has_tokens && may_outlast_lease(made, baseline) {
+        } else if !has_tokens && may_outlast_lease(record, baseline) {
             Some(NearMiss::Outlasting)
         } else if let Some(race) = self.releases.race
-            && !may_replace_master(made, baseline)
+            && !may_replace_master(record, baseline)
             && !has_tokens
         {
             Some(if race == Race::Behind { NearMiss::Pooled } else { NearMiss::Overtaken })
         } else if self.is_outdated && !self.have_resumed_sessions(baseline, view) {
             Some(NearMiss::Outdated)
         } else {
-            self.has_lacked_rival(&made.attempt, baseline).then_some(NearMiss::Unrivalled)
+            self.has_lacked_rival(&record.attempt, baseline).then_some(NearMiss::Unrivalled)
         }
     }
 
@@ -150,11 +153,11 @@ impl Danger {
 }
 
 /// Whether the late write of a killed copy can arrive after the end of its lease.
-fn may_outlast_lease(made: &AttemptRecord, baseline: &Baseline) -> bool {
+fn may_outlast_lease(record: &AttemptRecord, baseline: &Baseline) -> bool {
     let Expiry::After(lease) = baseline.expiry else { return false };
-    let attempt = &made.attempt;
+    let attempt = &record.attempt;
     let delays_write = attempt.row.act == Act::LateWrite && attempt.moment.is_before_write();
-    delays_write && attempt.kills_copy() && baseline.silence + made.size >= lease
+    delays_write && attempt.kills_copy() && baseline.silence + record.size >= lease
 }
 
 /// Whether the last step rests on an answer whose lease may be over. The fault has hit `copy`.
@@ -186,7 +189,7 @@ fn relies_on_old_answer(
 }
 
 /// Whether a delayed request may find its server restarted or replaced.
-fn may_replace_master(made: &AttemptRecord, baseline: &Baseline) -> bool {
-    let is_short = baseline.facts.failover_race().is_some_and(|it| made.size <= it.start);
-    made.attempt.hits_servers() && !(made.attempt.row.act == Act::Cut && is_short)
+fn may_replace_master(record: &AttemptRecord, baseline: &Baseline) -> bool {
+    let is_short = baseline.facts.failover_race().is_some_and(|it| record.size <= it.start);
+    record.attempt.hits_servers() && !(record.attempt.row.act == Act::Cut && is_short)
 }

@@ -161,9 +161,12 @@ impl Ending {
         let holders = view.lock.holders();
         let is_verified = schedule.settings.has_verify;
         if self.closing.is_none() {
-            let is_cut = schedule.plan.ends_at.is_some_and(|at| now >= at);
-            let reason =
-                if is_cut { End::Calm } else { schedule.with_load(schedule.reason(view), view)? };
+            let is_at_planned_end = schedule.plan.ends_at.is_some_and(|at| now >= at);
+            let reason = if is_at_planned_end {
+                End::Calm
+            } else {
+                schedule.with_load(schedule.reason(view), view)?
+            };
             let is_forced =
                 reason == End::Full || reason == End::Limit && schedule.bounds.is_fixed();
             let has_no_work = reason == End::AllEnded && view.load.is_none();
@@ -259,9 +262,12 @@ impl Schedule<'_> {
             .iter()
             .filter(|it| !it.kind.request.is_ping && it.kind.request.name != "ping");
         let times = Vec::from_iter(requests.map(|it| it.at).chain([view.now]));
-        let rest =
-            times.windows(2).map(|it| it[1].saturating_since(it[0])).max().unwrap_or_default();
-        // It ends between two jobs.
+        let rest = times
+            .windows(2)
+            .map(|pair| pair[1].saturating_since(pair[0]))
+            .max()
+            .unwrap_or_default();
+        // The half rest lets the run end between two jobs.
         view.now < times[0] + (RESTS * rest + rest / 2).min(LONGEST_LEASE)
     }
 
@@ -351,10 +357,10 @@ impl Schedule<'_> {
         let is_time_used_up = || idle > length + 3 * round + baseline.hold.min(length);
         let has_none = !self.has_more || are_grants_used_up() || is_time_used_up();
         // The user's check may expect that the copies have done as much work as without faults.
-        let all = baseline.grants.saturating_add(FEWEST_GRANTS);
+        let all_grants = baseline.grants.saturating_add(FEWEST_GRANTS);
         let has_worked = !self.settings.has_verify
             || idle > enough
-            || view.steps.last().is_some_and(|it| it.grants > all);
+            || view.steps.last().is_some_and(|it| it.grants > all_grants);
         self.active.is_none() && has_none && has_worked
     }
 
@@ -391,9 +397,9 @@ impl Schedule<'_> {
     /// A fault can leave harm in its copy, such as a watchdog that has stopped.
     /// That shows in the copy's next hold.
     fn awaits_victim(&self, view: &View<'_>) -> bool {
-        self.made.iter().any(|made| {
-            let copy = view.steps[made.step].copy;
-            let ended = made.ended.unwrap_or(view.now);
+        self.made.iter().any(|record| {
+            let copy = view.steps[record.step].copy;
+            let ended = record.ended.unwrap_or(view.now);
             let mut later = view.steps.iter().rev().take_while(|it| it.at > ended);
             view.now < ended + self.two_rounds()
                 && view.processes[copy] == Process::Runs
@@ -405,7 +411,7 @@ impl Schedule<'_> {
     fn with_load(&self, reason: Option<End>, view: &View<'_>) -> Option<End> {
         let Some(load) = view.load else { return reason };
         let now = view.now;
-        let are_over =
+        let are_faults_over =
             self.active.is_none_or(|it| self.is_of_search && now > it.faults.over + QUIET);
         let last_grant = view.observations.contention.last_grant;
         let is_stuck = self.made.last().is_some_and(AttemptRecord::has_blocked);
@@ -416,7 +422,7 @@ impl Schedule<'_> {
             now > ended + SHORT_WAIT && (now > last_grant + SHORT_WAIT || now > ended + AFTER_LOAD)
         };
         match load.ended {
-            Some(ended) if are_over && is_quiet(ended) => Some(End::AllEnded),
+            Some(ended) if are_faults_over && is_quiet(ended) => Some(End::AllEnded),
             _ => reason.filter(|it| !matches!(it, End::Calm | End::Limit) || !is_awaited),
         }
     }

@@ -37,13 +37,13 @@ pub struct Successors {
 }
 
 impl Successors {
-    pub fn new(made: &AttemptRecord, view: &View<'_>) -> Self {
+    pub fn new(record: &AttemptRecord, view: &View<'_>) -> Self {
         Self {
-            copy: view.steps[made.step].copy,
+            copy: view.steps[record.step].copy,
             granted: BTreeSet::new(),
             readers: BTreeSet::new(),
             master: view.lock.home.clone(),
-            awaits_death: made.attempt.row.then.contains(&Then::MasterDiesAtGrant),
+            awaits_death: record.attempt.row.then.contains(&Then::MasterDiesAtGrant),
         }
     }
 
@@ -52,8 +52,8 @@ impl Successors {
     }
 
     /// After a change of master, the last holder has to get the lock anew like every other copy.
-    const fn is_rival(&self, copy: usize, made: &AttemptRecord) -> bool {
-        copy != self.copy || made.attempt.hits_servers()
+    const fn is_rival(&self, copy: usize, record: &AttemptRecord) -> bool {
+        copy != self.copy || record.attempt.hits_servers()
     }
 
     /// Returns whether this step with a real server ends the fault.
@@ -72,13 +72,13 @@ impl Successors {
     pub fn follow(
         &mut self,
         activity: Activity,
-        made: &mut AttemptRecord,
+        record: &mut AttemptRecord,
         baseline: &Baseline,
         written: Option<&Orders>,
         view: &View<'_>,
     ) -> bool {
-        self.record(activity, made, view);
-        let Attempt { until, row, trigger, .. } = made.attempt;
+        self.note(activity, record, view);
+        let Attempt { until, row, trigger, .. } = record.attempt;
         let is_failover = row.act == Act::Failover;
         let is_at_shop = matches!(trigger, Some(Trigger::Read | Trigger::Order));
         let by_rival = match (until, activity, written) {
@@ -96,68 +96,69 @@ impl Successors {
             | (_, Activity::Ordered(copy) | Activity::Left(copy), _) => copy,
             _ => return false,
         };
-        made.handover.is_complete |= self.granted.contains(&by_rival);
-        made.handover.is_complete
+        record.handover.is_complete |= self.granted.contains(&by_rival);
+        record.handover.is_complete
     }
 
     /// Notes what an event shows of the lock's way to a rival.
-    fn record(&mut self, activity: Activity, made: &mut AttemptRecord, view: &View<'_>) {
-        let Attempt { row, trigger, .. } = made.attempt;
+    fn note(&mut self, activity: Activity, record: &mut AttemptRecord, view: &View<'_>) {
+        let Attempt { row, trigger, .. } = record.attempt;
         let is_failover = row.act == Act::Failover;
         match activity {
             Activity::Acquired(copy) if std::mem::take(&mut self.awaits_death) => {
                 self.copy = copy;
-                made.handover.wanted = None;
+                record.handover.wanted = None;
             }
             // The old master grants the lock until it learns of the failover.
             Activity::Acquired(_) if is_failover && view.lock.home == self.master => {}
-            Activity::Acquired(copy) if self.is_rival(copy, made) => {
+            Activity::Acquired(copy) if self.is_rival(copy, record) => {
                 self.granted.insert(copy);
-                made.handover.granted.get_or_insert(view.now);
+                record.handover.granted.get_or_insert(view.now);
             }
             // Only real time lets a copy go on after its pause has begun.
             Activity::Left(copy) if copy == self.copy && row.act == Act::Pause => {
-                made.handover.is_missed |= made.handover.granted.is_none()
+                record.handover.is_missed |= record.handover.granted.is_none()
                     && trigger.is_some_and(|it| it != Trigger::Order);
             }
-            Activity::Reads(copy) => made.handover.has_read |= self.granted.contains(&copy),
-            Activity::Expired => made.handover.has_expired = true,
+            Activity::Reads(copy) => record.handover.has_read |= self.granted.contains(&copy),
+            Activity::Expired => record.handover.has_expired = true,
             _ => {}
         }
     }
 
     /// Whether a named fault has waited for long enough.
     /// It has no size, since no earlier run has shown the lease.
-    pub fn has_waited(&self, made: &mut AttemptRecord, bounds: &Bounds, view: &View<'_>) -> bool {
+    /// It also notes in the record whether a rival wants the lock, and since when.
+    pub fn has_waited(&self, record: &mut AttemptRecord, bounds: &Bounds, view: &View<'_>) -> bool {
         let now = view.now;
         let expiry = view.lock.expiry;
-        let lasted = made.length(now);
-        let is_wanted = view.lock.waiting().any(|it| self.is_rival(it, made));
-        made.handover.is_wanted = is_wanted;
-        made.handover.wanted = made.handover.wanted.or(is_wanted.then_some(now));
-        let patience = match made.attempt.row.act {
+        let lasted = record.length(now);
+        let is_wanted = view.lock.waiting().any(|it| self.is_rival(it, record));
+        record.handover.is_wanted = is_wanted;
+        record.handover.wanted = record.handover.wanted.or(is_wanted.then_some(now));
+        let patience = match record.attempt.row.act {
             Act::Failover => bounds.until_moved(expiry),
-            _ if made.attempt.hits_servers() => bounds.until_replaced(expiry),
-            _ if made.ends_lease() => bounds.until_taken(expiry),
+            _ if record.attempt.hits_servers() => bounds.until_replaced(expiry),
+            _ if record.ends_lease() => bounds.until_taken(expiry),
             _ => expiry.until_renewed(),
         };
-        let has_waited = match (made.handover.granted, made.handover.wanted) {
+        let has_waited = match (record.handover.granted, record.handover.wanted) {
             // The next hold may be longer than usual. The factor 3 is a safety margin.
-            (Some(at), _) => now >= at + WORK.max(3 * made.usual_hold.unwrap_or_default()),
+            (Some(at), _) => now >= at + WORK.max(3 * record.usual_hold.unwrap_or_default()),
             (None, Some(at)) => now >= at + patience,
             (None, None) => lasted >= patience.saturating_add(SLOW_RIVAL),
         };
-        let is_alone = !view.alive().any(|it| self.is_rival(it, made));
+        let is_alone = !view.alive().any(|it| self.is_rival(it, record));
         has_waited
-            || made.handover.is_missed
-            || resumes_at(made).is_some_and(|at| at <= now)
+            || record.handover.is_missed
+            || resumes_at(record).is_some_and(|at| at <= now)
             || lasted >= bounds.longest_fault(expiry)
             || is_alone && lasted >= SHOWS_WITHIN
     }
 }
 
 /// Returns when the stopped copy goes on, if the clock decides that.
-pub fn resumes_at(made: &AttemptRecord) -> Option<SimTime> {
-    let Until::RivalHolds(time) = made.attempt.until else { return None };
-    Some(made.handover.granted? + time)
+pub fn resumes_at(record: &AttemptRecord) -> Option<SimTime> {
+    let Until::RivalHolds(time) = record.attempt.until else { return None };
+    Some(record.handover.granted? + time)
 }

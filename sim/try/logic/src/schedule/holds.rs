@@ -134,6 +134,7 @@ impl Holds {
             events.extend(self.follow(*activity, due.is_some(), now));
         }
         let due = due?;
+        // The rounds go through the looks of a hold from the last to the first.
         let look = (self.round < self.look_rounds(due))
             .then(|| self.usual_looks() - self.round % self.looks(due));
         let fits = |(copy, trigger): &(usize, Trigger)| {
@@ -287,6 +288,7 @@ impl Holds {
     }
 
     /// A round of a fault is over. Returns whether the fault has another one.
+    /// It counts the round, and starts at 0 again after the last one.
     pub fn has_next_round(&mut self, fault: Named, trigger: Trigger) -> bool {
         let points = if self.tries_points(fault) { POINTS.len() as u32 } else { 0 };
         if points > 0 && self.length_at_fault.is_none() {

@@ -114,6 +114,8 @@ impl InHolds {
     }
 
     /// Returns the server that dies in an attempt, if the others can spare one.
+    /// It notes the death, and fits the attempt's words to it. The death of another shard's master
+    /// also delays the next fault of a server.
     fn kill(
         &mut self,
         attempt: &mut Attempt,
@@ -152,17 +154,19 @@ impl InHolds {
 
     /// An attempt is over.
     /// Its fault comes again if it has a further round, or if it has come at the wrong moment.
-    pub fn close(&mut self, made: &mut AttemptRecord, named: Named) {
-        let trigger = made.attempt.trigger.unwrap_or(Trigger::Time);
+    pub fn close(&mut self, record: &mut AttemptRecord, named: Named) {
+        let trigger = record.attempt.trigger.unwrap_or(Trigger::Time);
         // A copy that uses the shop may not have read the stock when the time came.
-        let is_wrong = made.handover.is_missed || trigger == Trigger::Time && self.holds.uses_shop;
-        made.is_repeated = is_wrong && self.retries < MOST_RETRIES && !named.kills_master();
-        self.retries += usize::from(made.is_repeated);
-        self.clock_rounds += usize::from(named == Named::Clock && !made.is_repeated);
+        let is_at_wrong_moment =
+            record.handover.is_missed || trigger == Trigger::Time && self.holds.uses_shop;
+        record.is_repeated =
+            is_at_wrong_moment && self.retries < MOST_RETRIES && !named.kills_master();
+        self.retries += usize::from(record.is_repeated);
+        self.clock_rounds += usize::from(named == Named::Clock && !record.is_repeated);
         let has_next_clock =
             named == Named::Clock && !self.clock_rounds.is_multiple_of(WrongClock::ALL.len());
-        if made.is_repeated || has_next_clock || self.holds.has_next_round(named, trigger) {
-            self.left.push_front((made.entry, named));
+        if record.is_repeated || has_next_clock || self.holds.has_next_round(named, trigger) {
+            self.left.push_front((record.entry, named));
         }
     }
 }

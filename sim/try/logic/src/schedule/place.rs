@@ -35,9 +35,9 @@ impl Place<'_> {
         let hits_lock_clock = is_of_clock(row.act) && baseline.home.is_some();
         let real_facts =
             baseline.facts_of_real(step).filter(|_| !attempt.is_named() && !hits_lock_clock);
-        if real_facts.is_some()
-            && row.needs.iter().any(|it| !matches!(it, Need::Lease | Need::Renewal))
-        {
+        let needs_more_than_lease =
+            row.needs.iter().any(|it| !matches!(it, Need::Lease | Need::Renewal));
+        if real_facts.is_some() && needs_more_than_lease {
             return None;
         }
         let real_server = real_facts.as_ref().and_then(|it| it.servers.first().cloned());
@@ -84,7 +84,7 @@ impl Place<'_> {
             placed.over = next.over;
         }
         placed.experiment.faults.extend(self.beside_first_fault());
-        let comes = match new_rival {
+        let rival_comes_at = match new_rival {
             Some(Arrival::OutOfStep) => {
                 let lease = self.baseline.facts.lease?;
                 Some(lease - self.baseline.hold.min(lease) / 2)
@@ -93,11 +93,15 @@ impl Place<'_> {
             Some(Arrival::Halfway) => Some((placed.back? + placed.over) / 2),
             Some(Arrival::AtRisk | Arrival::AtFault) | None => None,
         };
-        if let Some(comes) = comes {
+        if let Some(rival_comes_at) = rival_comes_at {
             let crash = Action::Crash { node: self.rivals().next()? };
-            placed.over = placed.over.max(comes);
+            placed.over = placed.over.max(rival_comes_at);
             // The two ticks are a safety margin, so that the rival starts after that time.
-            placed.experiment.faults.push(fault(moment.delay, Some(comes + 2 * TICK), crash));
+            placed.experiment.faults.push(fault(
+                moment.delay,
+                Some(rival_comes_at + 2 * TICK),
+                crash,
+            ));
         }
         Some(placed)
     }

@@ -41,14 +41,19 @@ pub struct Recovery {
     orders_left: usize,
     /// Whether this is the first attempt of its run, so that the copies have all their work before
     /// them.
-    is_first: bool,
+    is_first_attempt: bool,
     /// Whether one of RedLock's servers stays down.
     lacks_server: bool,
 }
 
 impl Recovery {
-    pub fn new(made: &AttemptRecord, is_first: bool, baseline: &Baseline, view: &View<'_>) -> Self {
-        let begins = made.began + made.attempt.moment.delay;
+    pub fn new(
+        record: &AttemptRecord,
+        is_first_attempt: bool,
+        baseline: &Baseline,
+        view: &View<'_>,
+    ) -> Self {
+        let begins = record.began + record.attempt.moment.delay;
         let written = baseline.writes.as_ref().map(|it| it.orders(view.steps));
         let orders = view
             .steps
@@ -62,8 +67,8 @@ impl Recovery {
             last_change: begins,
             written,
             orders_left: baseline.orders.saturating_sub(orders.count()),
-            is_first,
-            lacks_server: made.attempt.keeps_server_down(),
+            is_first_attempt,
+            lacks_server: record.attempt.keeps_server_down(),
         }
     }
 
@@ -73,11 +78,11 @@ impl Recovery {
         self.clean_grants = 0;
     }
 
-    /// `is_over` says whether all faults are over, and all delayed messages have arrived.
+    /// `are_faults_over` also requires that all delayed messages have arrived.
     pub fn follow(
         &mut self,
         activity: Activity,
-        is_over: bool,
+        are_faults_over: bool,
         baseline: &Baseline,
         view: &View<'_>,
     ) {
@@ -94,7 +99,7 @@ impl Recovery {
         if is_order {
             self.orders_left = self.orders_left.saturating_sub(1);
         }
-        if is_progress && is_over {
+        if is_progress && are_faults_over {
             if let Activity::Acquired(copy) = activity {
                 self.served.insert(copy);
                 let kept_for = view.lock.kept_for.filter(|_| baseline.frees_lock);
@@ -112,7 +117,7 @@ impl Recovery {
     /// Whether the faults are over, and the copies work as before.
     pub fn is_done(
         &self,
-        made: &AttemptRecord,
+        record: &AttemptRecord,
         faults: &Injected,
         baseline: &Baseline,
         view: &View<'_>,
@@ -126,9 +131,11 @@ impl Recovery {
         // No message shows when a client of a real server looks at its clock.
         // It does so within a lease.
         // A small step leaves time for a renewal. A third of the lease is a rough bound for that.
-        if is_of_clock(made.attempt.row.act)
+        if is_of_clock(record.attempt.row.act)
             && baseline.locks_on_real_server()
-            && facts.lease.is_some_and(|it| made.size > it / 3 && now < faults.begins + it)
+            && facts
+                .lease
+                .is_some_and(|lease| record.size > lease / 3 && now < faults.begins + lease)
         {
             return false;
         }
@@ -148,33 +155,37 @@ impl Recovery {
     /// Whether the copies have stopped their orders, although they have work left.
     /// The judge sees neither the lock of a job, nor a holder that keeps its lock and does nothing.
     pub fn has_stopped(&self, faults: &Injected, baseline: &Baseline, view: &View<'_>) -> bool {
-        // A holder may have ended an order or two since the faults.
-        // The deadline counts from the last of them.
-        let has_work = match &self.written {
+        let has_work_left = match &self.written {
             Some(written) => {
-                written.have_stopped(if baseline.has_jobs { faults.over } else { view.now })
+                // A holder may have ended an order or two since the faults.
+                // The deadline counts from the last of them.
+                let since = if baseline.has_jobs { faults.over } else { view.now };
+                written.have_stopped(since)
             }
+            // As in `Orders::have_stopped`, a single missing order is not enough.
             None => self.orders_left > 1,
         };
         if self.lacks_server {
-            return self.has_stopped_without_server(has_work, baseline, view);
+            return self.has_stopped_without_server(has_work_left, baseline, view);
         }
-        let is_kept = view.lock.is_held() && view.lock.waits_since().is_some();
-        self.is_first && has_work && (baseline.has_jobs || is_kept)
+        let holder_blocks_rival = view.lock.is_held() && view.lock.waits_since().is_some();
+        let is_hidden_from_judge = baseline.has_jobs || holder_blocks_rival;
+        // Only in the first attempt do the copies have all their work before them.
+        self.is_first_attempt && has_work_left && is_hidden_from_judge
     }
 
     /// Whether the copies have stopped while one of RedLock's servers stays down.
     fn has_stopped_without_server(
         &self,
-        has_work: bool,
+        has_work_left: bool,
         baseline: &Baseline,
         view: &View<'_>,
     ) -> bool {
         // A copy that fails at the first server sends nothing, so its wait does not show.
         let grants = view.steps.last().map_or(0, |it| it.grants);
-        let has_holds_left =
+        let has_several_holds_left =
             !baseline.uses_shop && self.written.is_none() && grants + 1 < baseline.grants;
-        let leaves_work = self.is_first && (has_work || has_holds_left);
+        let leaves_work = self.is_first_attempt && (has_work_left || has_several_holds_left);
         let is_wanted = view.observations.lines.has_any
             && !view.lock.is_held()
             && view.lock.waits_since().is_some_and(|it| view.now > it + RECOVERY);
@@ -187,18 +198,19 @@ impl Recovery {
     /// waits.
     pub fn is_locked_out(&self, view: &View<'_>) -> bool {
         let has_rival = view.lock.waiting().any(|it| !self.served.contains(&it));
-        self.grants >= MOST_GRANTS && self.served.len() == 1 && has_rival && self.kept_for.is_some()
+        let has_one_taken_all = self.grants >= MOST_GRANTS && self.served.len() == 1;
+        has_one_taken_all && has_rival && self.kept_for.is_some()
     }
 
     /// Returns the time after which the attempt no longer waits for the copies.
     pub fn deadline(
         &self,
-        made: &AttemptRecord,
+        record: &AttemptRecord,
         faults: &Injected,
         baseline: &Baseline,
         view: &View<'_>,
     ) -> SimTime {
-        let servers = if made.attempt.hits_servers() { RECOVERY } else { Duration::ZERO };
+        let servers = if record.attempt.hits_servers() { RECOVERY } else { Duration::ZERO };
         let is_lease_seen = self.lacks_server && baseline.expiry != Expiry::Unknown;
         let may_expire = !is_lease_seen && self.has_stopped(faults, baseline, view);
         let unseen_lease = if may_expire { LONGEST_LEASE } else { Duration::ZERO };

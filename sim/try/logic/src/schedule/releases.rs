@@ -33,6 +33,7 @@ pub struct LateReleases {
     /// The messages from and to the copies that a fault keeps back.
     pub delayed: BTreeSet<MessageId>,
     /// The connections on which each copy has sent commands for the lock to each server.
+    /// The key is the link: the copy, then the server.
     pools: BTreeMap<(NodeId, NodeId), BTreeSet<ConnectionId>>,
     pub race: Option<Race>,
     /// When a copy has sent a late release, and when it has first asked again behind it.
@@ -63,7 +64,7 @@ impl LateReleases {
     /// A copy has closed the connection of a request that can still come within `left`.
     /// Chance decides whether the copy asks in time in this run, so its earlier requests count.
     fn abandon(&mut self, late: &LockCommand, left: Duration, commands: &LockCommands) {
-        if self.race > Some(Race::Behind) || !commands.releases(late) {
+        if matches!(self.race, Some(Race::Beside(_))) || !commands.releases(late) {
             return;
         }
         let mut releases = BTreeMap::new();

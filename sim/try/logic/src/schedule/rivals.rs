@@ -36,7 +36,8 @@ impl Rivals {
         self.last_steps.extend(steps.iter().map(|it| (it.copy, it.at)));
     }
 
-    /// Stops the copies that sleep, apart from one. Returns whether it has stopped any.
+    /// Stops the copies that sleep, apart from the first running copy.
+    /// Returns whether it has stopped any.
     pub fn stop(&mut self, copies: &[String], view: &View<'_>, commands: &mut Commands) -> bool {
         let now = view.now;
         let before = self.stopped.len();

@@ -39,17 +39,17 @@ impl Source<'_> {
     /// Tells the source that an attempt is over.
     fn close(
         &mut self,
-        made: &mut AttemptRecord,
+        record: &mut AttemptRecord,
         plan: &Plan,
         settings: &Settings,
         view: &View<'_>,
     ) {
         match self {
             Self::InHolds(source) => {
-                let named = plan.named()[made.entry];
-                source.close(made, named);
+                let named = plan.named()[record.entry];
+                source.close(record, named);
             }
-            Self::AtMoments(source) => source.close(made, settings, view),
+            Self::AtMoments(source) => source.close(record, settings, view),
             Self::None => {}
         }
     }
@@ -121,7 +121,7 @@ impl<'p> Scheduler<'p> {
             return false;
         }
         self.idle.follow(activity, view);
-        let first = std::mem::replace(&mut self.seen, view.steps.len());
+        let first_new_step = std::mem::replace(&mut self.seen, view.steps.len());
         let was_free = self.active.is_none();
         let settings = self.settings;
         let copies = &settings.copies[..];
@@ -129,35 +129,36 @@ impl<'p> Scheduler<'p> {
             view,
             copies,
             bounds: &self.bounds,
-            is_first: self.made.is_empty(),
+            is_first_attempt: self.made.is_empty(),
             commands: &mut self.commands,
         };
         let mut has_changed = false;
         if let Some(active) = &mut self.active {
             transits.iter().for_each(|it| active.hear(*it, view));
-            has_changed = active.turn(activity, view.steps.len() - first, turn);
+            has_changed = active.turn(activity, view.steps.len() - first_new_step, turn);
         }
         // The holds need the events of each turn, also while an attempt lasts.
         let next_named = match &mut self.source {
             Source::InHolds(it) => it.next(activity, was_free, &settings.servers, view),
             _ => None,
         };
-        if let Some(Active { mut made, .. }) = self.active.take_if(|it| it.made.ended.is_some()) {
-            self.source.close(&mut made, self.plan, settings, view);
-            self.made.push(made);
+        if let Some(Active { mut record, .. }) = self.active.take_if(|it| it.record.ended.is_some())
+        {
+            self.source.close(&mut record, self.plan, settings, view);
+            self.made.push(record);
             self.idle.start_again(view.now);
         }
-        if let Some((made, baseline)) = next_named {
-            self.active = Some(Active::begin(made, Arc::new(baseline), turn));
+        if let Some((record, baseline)) = next_named {
+            self.active = Some(Active::begin(record, Arc::new(baseline), turn));
             has_changed = true;
         }
         if let (Source::AtMoments(source), Some(series)) = (&mut self.source, self.plan.series()) {
-            let mut places = (first..view.steps.len()).filter(|_| self.active.is_none());
-            if let Some(made) = places.find_map(|it| source.next(it, view, turn.commands)) {
-                self.active = Some(Active::begin(made, series.baseline.clone(), turn));
+            let mut places = (first_new_step..view.steps.len()).filter(|_| self.active.is_none());
+            if let Some(record) = places.find_map(|it| source.next(it, view, turn.commands)) {
+                self.active = Some(Active::begin(record, series.baseline.clone(), turn));
                 has_changed = true;
             }
-            let new = &view.steps[first..];
+            let new = &view.steps[first_new_step..];
             let is_free = self.active.is_none();
             has_changed |= source.time_rivals(new, is_free, copies, view, turn.commands);
         }
@@ -206,7 +207,7 @@ impl<'p> Scheduler<'p> {
 
     /// Returns the attempt that lasts.
     pub fn current(&self) -> Option<&AttemptRecord> {
-        Some(&self.active.as_ref()?.made)
+        Some(&self.active.as_ref()?.record)
     }
 
     /// Whether a server without power belongs to the case `server-down`.
@@ -280,6 +281,7 @@ impl<'p> Scheduler<'p> {
         let all = || self.made.iter().chain(self.current());
         let is_deposed =
             all().any(|it| view.steps[it.step].copy == copy && it.handover.granted.is_some());
+        // Each attempt allows one restart.
         let is_due = is_deposed && self.comebacks < all().count();
         self.comebacks += usize::from(is_due);
         is_due.then_some(view.now + COPY_RESTARTS_AFTER)
@@ -305,9 +307,9 @@ impl<'p> Scheduler<'p> {
                 "the copies work without faults".to_owned()
             }
             _ if grants == 0 => "no grant and no `fencepost: acquired` so far".to_owned(),
-            (Some(made), _) => format!(
+            (Some(record), _) => format!(
                 "{so_far}; {} until another copy has worked{}",
-                fencepost_faults::in_words(made.attempt.row.name),
+                fencepost_faults::in_words(record.attempt.row.name),
                 lease.unwrap_or_default()
             ),
             (None, Some((_, named))) => format!(

@@ -51,9 +51,9 @@ impl Answer {
 /// Names the last fault before the first of the worst violations.
 fn cause(Judged { log, findings }: &Judged, settings: &Settings) -> Option<String> {
     let violations = &findings.verdict.violations;
-    let is_series = log.plan.series().is_some() || log.plan.rounds().is_some();
+    let is_of_search = log.plan.series().is_some() || log.plan.rounds().is_some();
     // A search shows a run with accepted violations only because of them.
-    let counts = |kind| !settings.accepts(kind) || is_series && !findings.has_failed;
+    let counts = |kind| !settings.accepts(kind) || is_of_search && !findings.has_failed;
     let failures = violations.iter().filter(|it| counts(it.kind));
     let worst = failures.clone().rev().max_by_key(|it| Level::of([it.kind]))?;
     if let Some(played) = log.rounds.played.iter().rfind(|it| it.began <= worst.at) {
@@ -68,7 +68,7 @@ fn cause(Judged { log, findings }: &Judged, settings: &Settings) -> Option<Strin
     let since = failures.filter(|it| it.at >= last.began).map(|it| it.kind);
     let result = result(&Vec::from_iter(since));
     Some(match before {
-        [_, _, ..] if is_series => {
+        [_, _, ..] if is_of_search => {
             format!("{} That {result}, in a run with {} faults.", log.sentence(last), before.len())
         }
         // The user's check comes after all faults.
@@ -89,7 +89,8 @@ fn waits(Judged { log, findings }: &Judged) -> Option<String> {
         None => format!("copy {} waits for the lock", copy + 1),
     };
     let clauses = Vec::from_iter(log.lock.waits.iter().take(MOST_WAITS).map(clause));
-    let is_stuck = findings.rank() == (true, Level::GetsStuck);
+    let (has_failed, level) = findings.rank();
+    let is_stuck = has_failed && level == Level::GetsStuck;
     (is_stuck && !clauses.is_empty() && log.plan.rounds().is_none())
         .then(|| format!("At the end, {}.", clauses.join(", and ")))
 }

@@ -41,7 +41,8 @@ pub fn attempts(rows: &[Row], limits: &Limits, baseline: &Baseline) -> Vec<Attem
                 all.extend(with_new_rival(&attempt, baseline));
                 all.extend(sparing_own_server(&attempt, baseline));
             }
-            if moment.is_central() || place % variants.len() == turn {
+            let has_turn = place % variants.len() == turn;
+            if moment.is_central() || has_turn {
                 all.push(attempt);
             }
         }
@@ -151,7 +152,8 @@ pub fn sums(limits: &Limits, most: Duration, baseline: &Baseline) -> Vec<Attempt
     let all = [sizes.pause, sizes.cut, sizes.clock, sizes.late_write]
         .map(|it| it.unwrap_or_default().min(most));
     let [pause, cut, clock, late] = all;
-    if all.iter().filter(|size| !size.is_zero()).count() < 2 {
+    let is_sum = all.iter().filter(|size| !size.is_zero()).count() > 1;
+    if !is_sum {
         return Vec::new();
     }
     let slow = Sum { clock, pause, late, ..Sum::default() };
@@ -160,14 +162,14 @@ pub fn sums(limits: &Limits, most: Duration, baseline: &Baseline) -> Vec<Attempt
         paused.map(|it| Attempt { cut, slow: Sum { pause: Duration::ZERO, ..slow }, ..it });
     let cut_off = everywhere(&[CUT], cut, baseline).into_iter().filter(|_| !cut.is_zero());
     // Delays add up to the same at any statement.
-    let is_new = |Attempt { moment, .. }: &Attempt| {
+    let can_show_more = |Attempt { moment, .. }: &Attempt| {
         let may_be_of_lock = matches!(
             moment.kind.request.purpose(),
             None | Some(Purpose::Lock | Purpose::Renewal | Purpose::Unknown)
         );
         may_be_of_lock || moment.is_before_write()
     };
-    paused.chain(cut_off.map(|it| Attempt { slow, ..it })).filter(is_new).collect()
+    paused.chain(cut_off.map(|it| Attempt { slow, ..it })).filter(can_show_more).collect()
 }
 
 /// Returns the attempts of a case again, with a holder that is as slow as the limits allow.
@@ -179,7 +181,7 @@ pub fn with_slow_holder(rows: &[Row], limits: &Limits, baseline: &Baseline) -> V
     if slow == Sum::default() {
         return Vec::new();
     }
-    let is_worth = |attempt: &Attempt| match attempt.row.act {
+    let is_worth_repeating = |attempt: &Attempt| match attempt.row.act {
         Act::Reset => true,
         Act::LateWrite => false,
         _ => {
@@ -187,6 +189,6 @@ pub fn with_slow_holder(rows: &[Row], limits: &Limits, baseline: &Baseline) -> V
             attempt.moment.is_central() || kills_at_order
         }
     };
-    let all = attempts(rows, limits, baseline).into_iter().filter(is_worth);
+    let all = attempts(rows, limits, baseline).into_iter().filter(is_worth_repeating);
     all.map(|it| Attempt { slow, ..it }).collect()
 }

@@ -5,6 +5,7 @@
 //! write 9. That pair is the cause if `--verify` passes before it and fails after it.
 //!
 //! A replay needs virtual time, and the same data at the start of each run.
+//! This module finds no new failure, and no cause in data that the traffic does not show.
 
 use fencepost_world::SimTime;
 use fencepost_world::judge::Verdict;
@@ -99,12 +100,15 @@ fn only_suspect<'l>(suspects: &[Pair<'l>], log: &Log) -> Option<Pair<'l>> {
     let is_read =
         |(column, _): &(String, _)| log.host.verify_words.contains(&column.to_lowercase());
     let is_verified = |Pair { second, .. }: &&Pair<'_>| {
-        let is_whole = second.access.is_insert || !second.write.request.statement.is_sql();
-        log.is_verified(second.write) && (is_whole || second.access.columns.iter().any(is_read))
+        let writes_all_columns =
+            second.access.is_insert || !second.write.request.statement.is_sql();
+        log.is_verified(second.write)
+            && (writes_all_columns || second.access.columns.iter().any(is_read))
     };
     let mut all = suspects.iter().filter(is_verified).filter(|it| it.is_decided_by_client());
     let first = all.next()?;
-    if log.host.untouched.as_ref().is_some_and(|it| !it.passed) {
+    let fails_on_untouched_data = log.host.untouched.as_ref().is_some_and(|it| !it.passed);
+    if fails_on_untouched_data {
         return None;
     }
     all.all(|it| it.second.write.request.statement == first.second.write.request.statement)

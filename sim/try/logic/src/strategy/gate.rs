@@ -25,7 +25,7 @@ use crate::plan::{Faults, Named, Plan};
 pub struct AfterRounds {
     /// A run without faults. It has the holds, if attempts follow.
     pub first: Arc<Judged>,
-    pub parts: Vec<CaseResults>,
+    pub by_case: Vec<CaseResults>,
     pub runs: u64,
     pub obstacle: Option<Doubt>,
     /// Whether the rounds have made all faults of a copy.
@@ -36,6 +36,7 @@ pub struct AfterRounds {
     pub needs_races: bool,
 }
 
+/// Plays the rounds, and repeats the run without faults if the attempts need its holds.
 /// `cases` and `named` are the faults that the user has named.
 pub fn play_rounds(
     runner: &dyn Runner,
@@ -56,7 +57,7 @@ pub fn play_rounds(
     };
     let mut after = AfterRounds {
         first: first.clone(),
-        parts: Vec::new(),
+        by_case: Vec::new(),
         runs: 0,
         obstacle: None,
         is_complete: false,
@@ -66,9 +67,11 @@ pub fn play_rounds(
     let has_faults = rows.iter().any(Wanted::can_have) || !Wanted::of_named(named).rows.is_empty();
     let may_show_jobs = || log.shows_data() || log.plan.reading.infers_jobs;
     let is_wanted = has_faults && may_show_jobs() || !by_name.rows.is_empty();
+    let (has_failed, level) = first.findings.rank();
     // Copies that overlap by themselves mostly lose data too, once a round brings them together.
-    let may_get_worse = first.findings.rank() < (true, Level::GetsStuck);
-    let survey = match is_wanted && may_get_worse && first.findings.doubts.is_empty() {
+    let may_get_worse = !has_failed || level < Level::GetsStuck;
+    let needs_survey = is_wanted && may_get_worse && first.findings.doubts.is_empty();
+    let survey = match needs_survey {
         true => {
             Player::survey(runner, &log.plan, Some(log), limits.sizes.pause.unwrap_or(EVERYDAY))?
         }
@@ -80,11 +83,12 @@ pub fn play_rounds(
         Survey::Ready(mut player) => {
             if player.sees_all {
                 play_groups(&mut player, &rows, limits, named)?;
-                let has_failed =
+                let has_everyday_loss =
                     player.results().any(|it| it.has_lost_data() && it.group() == Group::Everyday);
-                after.left = left(&rows, limits, first).filter(|_| !has_failed);
-                after.needs_races =
-                    player.has_hidden_work() && !has_failed && rows.contains(&table::LATE_WRITE);
+                after.left = left(&rows, limits, first).filter(|_| !has_everyday_loss);
+                after.needs_races = player.has_hidden_work()
+                    && !has_everyday_loss
+                    && rows.contains(&table::LATE_WRITE);
                 after.is_complete = true;
                 after.obstacle = player.obstacle();
             } else if log.plan.reading.infers_jobs || log.lacks_holds() {
@@ -93,7 +97,7 @@ pub fn play_rounds(
             if !player.results().any(FaultResult::has_lost_data) {
                 player.play(&by_name)?;
             }
-            after.parts = player.parts;
+            after.by_case = player.by_case;
             after.runs = player.runs;
         }
     }
@@ -146,7 +150,10 @@ pub fn probe_cases(player: &mut Player<'_>, rows: &[Row], limits: &Limits) -> Re
             ..Wanted::within([*row].into_iter(), limits, Some(EVERYDAY))
         })?;
     }
-    player.parts.iter_mut().for_each(|part| part.tried.retain(|it| it.level() >= Level::GetsStuck));
+    player
+        .by_case
+        .iter_mut()
+        .for_each(|case| case.results.retain(|it| it.level() >= Level::GetsStuck));
     Ok(())
 }
 

@@ -63,34 +63,34 @@ pub fn search(runs: &mut Runs<'_>, rows: &[Row], limit: Option<Duration>) -> Res
     let baseline = &**runs.baseline;
     let Ascent { most, sizes } = ascent(rows, limit, runs.is_whole, baseline);
     for &size in &sizes {
-        let lost = runs.part.least(Goal::LostData).map(|it| it.size);
+        let lost = runs.case.least(Goal::LostData).map(|it| it.size);
         let has_failed = !runs.is_whole
-            && runs.part.tried.iter().any(|it| it.level() >= Level::GetsStuck && it.has_failed);
+            && runs.case.results.iter().any(|it| it.level() >= Level::GetsStuck && it.has_failed);
         if has_failed || lost.is_some_and(|it| it <= size) {
             break;
         }
         runs.make(everywhere(rows, size, baseline))?;
         let has_only_overlaps =
-            runs.part.tried.iter().map(FaultResult::level).max() == Some(Level::Overlaps);
+            runs.case.results.iter().map(FaultResult::level).max() == Some(Level::Overlaps);
         if has_only_overlaps && baseline.has_unfenced_order {
             runs.make(at_other_renewals(rows, size, baseline))?;
         }
         let is_largest_everyday = size == EVERYDAY.min(most);
-        let has_two_holders = runs.part.least(Goal::TwoHolders).is_some();
+        let has_two_holders = runs.case.least(Goal::TwoHolders).is_some();
         if is_largest_everyday && (most > EVERYDAY || has_two_holders) {
-            let unseen =
+            let unseen_lease =
                 (limit.is_none() && baseline.expiry == Expiry::Unknown).then_some(LONGEST_LEASE);
-            runs.make(until_rival(&rows[0], unseen.unwrap_or(most), baseline))?;
+            runs.make(until_rival(&rows[0], unseen_lease.unwrap_or(most), baseline))?;
         }
     }
-    runs.progress.finish_part(runs.part.name);
-    runs.part.reach = most;
+    runs.progress.finish_case(runs.case.name);
+    runs.case.reach = most;
     timers::doubt_beyond_real_timeout(runs, rows, &sizes)?;
     if runs.is_whole {
-        // A smaller size keeps the stop of the attempt that has failed.
+        // A smaller size keeps the stall of the attempt that has failed.
         runs.may_stall = false;
         descend(runs, rows, Goal::TwoHolders)?;
-        runs.make(near_misses::in_hold_of_overlap(&runs.part, baseline).unwrap_or_default())?;
+        runs.make(near_misses::in_hold_of_overlap(&runs.case, baseline).unwrap_or_default())?;
         descend(runs, rows, Goal::LostData)?;
     }
     Ok(())
@@ -110,10 +110,11 @@ fn descend(runs: &mut Runs<'_>, rows: &[Row], goal: Goal) -> Result<(), RunError
     loop {
         // A moment that fails only in some holds can pass in a run of its own.
         // Another one then has its turn.
-        let failed = runs.part.tried.iter().filter(|it| it.shows(goal));
-        let least = failed.min_by_key(|it| (it.size, bisected.contains(&it.attempt.moment)));
+        let failed = runs.case.results.iter().filter(|it| it.shows(goal));
+        let is_bisected = |result: &FaultResult| bisected.contains(&result.attempt.moment);
+        let least = failed.min_by_key(|it| (it.size, is_bisected(it)));
         let Some(FaultResult { attempt, size, .. }) = least.cloned() else { return Ok(()) };
-        let two_holders = runs.part.least(Goal::TwoHolders);
+        let two_holders = runs.case.least(Goal::TwoHolders);
         // Each of the two margins may be off by one tolerance.
         let are_margins_alike =
             two_holders.is_some_and(|it| it.size.abs_diff(size) <= 2 * tolerance(size));
@@ -125,7 +126,7 @@ fn descend(runs: &mut Runs<'_>, rows: &[Row], goal: Goal) -> Result<(), RunError
             return bisect(runs, goal, None, size, at_all_moments);
         }
         bisected.push(attempt.moment.clone());
-        let survived = runs.part.tried.iter().filter(|it| {
+        let survived = runs.case.results.iter().filter(|it| {
             it.size < size && it.attempt.moment == attempt.moment && it.attempt.row == attempt.row
         });
         let survived = survived.map(|it| it.size).max().filter(|_| attempt.until == Until::Size);
@@ -133,12 +134,12 @@ fn descend(runs: &mut Runs<'_>, rows: &[Row], goal: Goal) -> Result<(), RunError
             let smaller = sized(&attempt.row, size, &attempt.moment, baseline);
             vec![Attempt { new_rival: attempt.new_rival, stall: attempt.stall, ..smaller }]
         })?;
-        let least = runs.part.least(goal).map_or(size, |it| it.size);
+        let least = runs.case.least(goal).map_or(size, |it| it.size);
         let below = Duration::from_millis(millis(least - least / STEP_DOWN_PARTS));
         if below > tolerance(below) {
             runs.make(at_all_moments(below))?;
         }
-        if runs.part.least(goal).is_none_or(|it| it.size == least) {
+        if runs.case.least(goal).is_none_or(|it| it.size == least) {
             // A failure that does not come alone has not been bisected yet.
             let is_rough = least == size
                 && attempt.until == Until::Size
@@ -163,11 +164,11 @@ fn bisect(
     let mut outcome = Ok(());
     narrow(survived, broke, |size| {
         let size = Duration::from_millis(millis(size));
-        let before = runs.part.tried.len();
+        let before = runs.case.results.len();
         if outcome.is_ok() && !size.is_zero() {
             outcome = runs.make(attempts(size));
         }
-        runs.part.tried[before..].iter().any(|it| it.shows(goal))
+        runs.case.results[before..].iter().any(|it| it.shows(goal))
     });
     outcome
 }

@@ -64,6 +64,7 @@ pub struct CaseResult {
     pub blocked: (Duration, bool),
 }
 
+/// Finds each margin, and the result of each case.
 /// `first` is a run without faults, in virtual time.
 /// If `only` has names, the other margins and cases are not tried.
 pub fn margins(
@@ -72,23 +73,26 @@ pub fn margins(
     limits: Limits,
     only: &[String],
 ) -> Result<Margins, RunError> {
-    let mut search = Search::new(runner, first, limits, true);
+    let is_whole = true;
+    let mut search = Search::new(runner, first, limits, is_whole);
     search.run(only)?;
-    if first.log.plan.reading.infers_jobs
-        && !search.parts.is_empty()
+    let has_searched = !search.by_case.is_empty();
+    // The attempts can miss one stuck item among the jobs. See `probe_cases`.
+    let needs_probes = first.log.plan.reading.infers_jobs && has_searched;
+    if needs_probes
         && let Survey::Ready(mut player) =
             Player::survey(runner, &first.log.plan, Some(&first.log), table::EVERYDAY)?
     {
         let mut rows = search.limits.rows(&search.baseline.facts);
-        rows.retain(|row| search.parts.iter().any(|it| it.name == row.name));
+        rows.retain(|row| search.by_case.iter().any(|it| it.name == row.name));
         probe_cases(&mut player, &rows, &search.limits)?;
-        search.add_rounds(player.parts, player.runs);
+        search.add_rounds(player.by_case, player.runs);
     }
     let mut kinds = first.findings.verdict.kinds();
     kinds.extend(search.within().flat_map(|it| &it.kinds));
-    let mut of_parts = search.parts.iter().filter_map(|part| worst(search.within_of(part)));
-    let first_worst =
-        of_parts.find(|it| !it.kinds.is_empty() && it.level() == Level::of(kinds.iter().copied()));
+    let mut worst_of_each = search.by_case.iter().filter_map(|case| worst(search.within_of(case)));
+    let worst_level = Level::of(kinds.iter().copied());
+    let first_worst = worst_of_each.find(|it| !it.kinds.is_empty() && it.level() == worst_level);
     let without_fault = first.findings.has_failed.then(|| Arc::new(first.log.saved_plan()));
     Ok(Margins {
         hold: search.baseline.hold,
@@ -96,13 +100,16 @@ pub fn margins(
         margins: [PAUSE, CUT, SERVER_AHEAD, LATE_WRITE].map(|it| margin(&search, it.name)).into(),
         cases: [no_fault(&search)]
             .into_iter()
-            .chain(search.parts.iter().filter_map(case))
+            .chain(search.by_case.iter().filter_map(case_result))
             .collect(),
         sentence: first_worst.map(|it| it.sentence.clone()),
         plan: without_fault.or_else(|| worst(search.within())?.plan.clone()),
         kinds,
         doubts: summary::doubts(&search),
-        warnings: summary::warnings(&search).into_iter().chain(length_of_work(&search)).collect(),
+        warnings: summary::warnings(&search)
+            .into_iter()
+            .chain(warning_about_work(&search))
+            .collect(),
         extent: summary::extent(&search),
     })
 }
@@ -125,7 +132,8 @@ fn no_fault(search: &Search<'_>) -> CaseResult {
 }
 
 fn margin(search: &Search<'_>, name: &'static str) -> MarginResult {
-    let Some(part) = search.parts.iter().find(|it| it.name == name && !it.tried.is_empty()) else {
+    let Some(case) = search.by_case.iter().find(|it| it.name == name && !it.results.is_empty())
+    else {
         let kinds = search.first.findings.verdict.kinds();
         let at_once =
             |goal: Goal| kinds.iter().any(|it| goal.is_shown_by(*it)).then_some(Duration::ZERO);
@@ -135,42 +143,44 @@ fn margin(search: &Search<'_>, name: &'static str) -> MarginResult {
         return MarginResult { name, level, two_holders, lost_data, judged_up_to: Duration::ZERO };
     };
     let [two_holders, lost_data] =
-        [Goal::TwoHolders, Goal::LostData].map(|goal| part.least(goal).map(|it| it.size));
+        [Goal::TwoHolders, Goal::LostData].map(|goal| case.least(goal).map(|it| it.size));
     // "None up to" ends below the first size that may have passed by chance.
-    let doubted = part.tried.iter().filter(|it| it.doubt.is_some() && two_holders.is_none());
-    let below = |doubted| part.tried.iter().map(|it| it.size).filter(|it| *it < doubted).max();
-    let reach = doubted.map(|it| it.size).min().map_or(Some(part.reach), below);
+    let doubted = case.results.iter().filter(|it| it.doubt.is_some() && two_holders.is_none());
+    let below = |doubted| case.results.iter().map(|it| it.size).filter(|it| *it < doubted).max();
+    let reach = doubted.map(|it| it.size).min().map_or(Some(case.reach), below);
+    let is_margin = |case: &CaseResults| !case.reach.is_zero();
     let has_loss =
-        search.parts.iter().any(|it| !it.reach.is_zero() && it.least(Goal::LostData).is_some());
+        search.by_case.iter().any(|it| is_margin(it) && it.least(Goal::LostData).is_some());
     let may_have_missed_loss = two_holders.is_some() && lost_data.is_none() && has_loss;
     let may_have_missed_overlap = search.first.log.plan.reading.infers_holds && lost_data.is_some();
-    let is_open = may_have_missed_loss || may_have_missed_overlap;
+    let may_have_missed_failure = may_have_missed_loss || may_have_missed_overlap;
     MarginResult {
         name,
-        level: search.within_of(part).map(FaultResult::level).max().unwrap_or(Level::Holds),
+        level: search.within_of(case).map(FaultResult::level).max().unwrap_or(Level::Holds),
         two_holders,
         lost_data,
-        judged_up_to: reach.filter(|_| !is_open).unwrap_or_default(),
+        judged_up_to: reach.filter(|_| !may_have_missed_failure).unwrap_or_default(),
     }
 }
 
 /// `None` for a margin, and for a case that has no target.
-fn case(part: &CaseResults) -> Option<CaseResult> {
-    let worst = worst(part.tried.iter())?;
-    let row = if part.name == ALL_LIMITS.name { ALL_LIMITS } else { worst.attempt.row };
+fn case_result(case: &CaseResults) -> Option<CaseResult> {
+    let worst = worst(case.results.iter())?;
+    let row = if case.name == ALL_LIMITS.name { ALL_LIMITS } else { worst.attempt.row };
     let cause = match (&worst.detail, &worst.doubt) {
         (Some(detail), _) => Some(format!("{}: {detail}", worst.sentence.trim_end_matches('.'))),
         (_, doubt) => doubt.as_ref().map(|it| it.cause.clone()),
     };
-    let blocked = part.tried.iter().map(|it| it.blocked).max()?;
-    let case = CaseResult { row, level: worst.level(), kinds: worst.kinds.clone(), cause, blocked };
-    (!table::has_margin(&row)).then_some(case)
+    let blocked = case.results.iter().map(|it| it.blocked).max()?;
+    let result =
+        CaseResult { row, level: worst.level(), kinds: worst.kinds.clone(), cause, blocked };
+    (!table::has_margin(&row)).then_some(result)
 }
 
-fn length_of_work(search: &Search<'_>) -> Option<String> {
+fn warning_about_work(search: &Search<'_>) -> Option<String> {
     let hold = search.baseline.hold;
     let computed = search.first.log.observations.computed;
-    if search.parts.is_empty() {
+    if search.by_case.is_empty() {
         None
     } else if hold < SHORT_HOLD {
         Some(format!(

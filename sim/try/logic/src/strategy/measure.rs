@@ -42,8 +42,8 @@ pub fn baseline(settings: &Settings, log: &Log) -> Baseline {
     let mut lengths: Vec<Duration> =
         holds.iter().map(|it| it.until.saturating_since(it.from)).collect();
     lengths.sort();
-    let usual = lengths.get(lengths.len() / 2).copied().unwrap_or_default();
-    let usual = if is_role { usual.min(lock.expiry.enough()) } else { usual };
+    let median = lengths.get(lengths.len() / 2).copied().unwrap_or_default();
+    let usual = if is_role { median.min(lock.expiry.enough()) } else { median };
     // The two ticks are a safety margin, so that a fault at this time is still within the hold.
     let writes_after = at_tick(usual).saturating_sub(2 * TICK);
     let Found { moments, other_renewals } =
@@ -127,5 +127,7 @@ pub fn is_scheduled(steps: &[Step], copies: usize) -> bool {
         let began_later = |one: &Rest| tick.iter().any(|other| one.from > other.from + HANDOVER);
         tick.len() == copies && tick.iter().any(began_later)
     });
-    ticks.len() > 1 && copies > 1
+    let is_repeated = ticks.len() > 1;
+    let has_rivals = copies > 1;
+    is_repeated && has_rivals
 }

@@ -1,5 +1,9 @@
 //! Chooses plans, and gives them to a [`Runner`].
 //!
+//! For example, a run without faults shows that a copy releases its lock and then orders.
+//! A strategy plans a pause of 1 s before that order. If that run oversells, it tries 0.3 s too.
+//! The search aims at the requests of the run without faults, so it can miss a bug on another path.
+//!
 //! ```text
 //! verdict    a plain `try`, `--assume`, and cases    margins   `--margins`
 //! seeds      `--seeds`                               replay    `--plan`

@@ -156,7 +156,7 @@ fn recurring<'s>(steps: &[&'s Step], writes: Option<&Writes>) -> Vec<&'s Step> {
     if !loads_scripts_in_most_holds(steps) {
         kept.retain(|it| !it.loads_script);
     }
-    let is_once = steps.iter().all(|it| it.own_grants <= 1);
+    let takes_lock_once = steps.iter().all(|it| it.own_grants <= 1);
     let is_late_wait = |it: &Step| it.kind.is_queued && it.follows_timer;
     // The answer that a script is unknown belongs to its load.
     let mut next = BTreeMap::new();
@@ -165,7 +165,7 @@ fn recurring<'s>(steps: &[&'s Step], writes: Option<&Writes>) -> Vec<&'s Step> {
             next.insert(step.copy, &step.kind.request).filter(|_| step.kind.phase == Phase::Coming);
         let is_of_load = following.is_some_and(|it| it.loads_script && !kept.contains(it));
         let is_kept = kept.contains(&step.kind.request) && !is_of_load;
-        is_once || is_kept || is_late_wait(step)
+        takes_lock_once || is_kept || is_late_wait(step)
     }));
     all.reverse();
     all
@@ -174,10 +174,11 @@ fn recurring<'s>(steps: &[&'s Step], writes: Option<&Writes>) -> Vec<&'s Step> {
 /// A library loads each script when it first needs it.
 /// Only some programs load one in most of their holds.
 fn loads_scripts_in_most_holds(steps: &[&Step]) -> bool {
-    let loads = steps.iter().filter(|it| it.kind.request.loads_script && it.own_grants > 1);
+    let has_second_grant = |step: &Step| step.own_grants > 1;
+    let loads = steps.iter().filter(|it| it.kind.request.loads_script && has_second_grant(it));
     let holds_with_load = BTreeSet::from_iter(loads.map(|it| (it.copy, it.own_grants))).len();
     let holds =
-        steps.iter().filter(|it| it.kind.phase == Phase::Start && it.own_grants > 1).count();
+        steps.iter().filter(|it| it.kind.phase == Phase::Start && has_second_grant(it)).count();
     2 * holds_with_load > holds
 }
 
@@ -297,7 +298,8 @@ fn before_grant(steps: &[Step], moments: &[Moment]) -> Vec<Moment> {
         .map(|it| &it.kind)
         .collect();
     let grants = steps.last().map_or(0, |it| it.grants as usize);
-    let own = moments.iter().filter(|it| granting.contains(&it.kind) && it.count > grants + 1);
+    let can_be_refused = |moment: &Moment| moment.count > grants + 1;
+    let own = moments.iter().filter(|it| granting.contains(&it.kind) && can_be_refused(it));
     own.map(|it| Moment { is_next: true, ..it.clone() }).collect()
 }
 
@@ -326,7 +328,8 @@ fn first_writes(steps: &[&Step], moments: &[Moment]) -> Vec<Moment> {
             && step.grants == 0
             && moments.iter().all(|it| it.kind != step.kind)
     };
-    let all = first_and_last(&Vec::from_iter(steps.iter().copied().filter(is_new)), false);
+    let is_role = false;
+    let all = first_and_last(&Vec::from_iter(steps.iter().copied().filter(is_new)), is_role);
     all.into_iter().map(|it| Moment { is_of_start: true, ..it }).collect()
 }
 

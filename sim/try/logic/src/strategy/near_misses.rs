@@ -6,6 +6,7 @@
 //! Only the first few faults of a case are varied, so a harmful order can still be missed.
 
 use std::iter::successors;
+use std::time::Duration;
 
 use fencepost_product::{Need, Sizes};
 use fencepost_search::{Goal, Phase, State, tolerance};
@@ -28,42 +29,47 @@ const LENGTHS: u32 = 8;
 const LENGTH_PARTS: u32 = 50;
 
 /// Returns the untried variants of the attempts that have nearly done harm.
-pub fn attempts(tried: &[FaultResult], baseline: &Baseline) -> Vec<Attempt> {
-    let all: Vec<Attempt> = match tried.iter().map(FaultResult::level).max() {
+pub fn attempts(results: &[FaultResult], baseline: &Baseline) -> Vec<Attempt> {
+    let all: Vec<Attempt> = match results.iter().map(FaultResult::level).max() {
         // Nothing protects the data, so some moment may lose it.
         Some(Level::Overlaps) if baseline.has_unfenced_order => {
-            let overlaps = faults(tried.iter().filter(|it| it.level() == Level::Overlaps));
-            overlaps.into_iter().flat_map(|it| moved(it, baseline)).collect()
+            let overlaps =
+                distinct_faults(results.iter().filter(|it| it.level() == Level::Overlaps));
+            overlaps.into_iter().flat_map(|it| at_all_moments(it, baseline)).collect()
         }
         Some(Level::NotJudged) => {
             // No copy reconnects to a server that stays down.
             let has_reconnects = |it: &Attempt| it.hits_servers() && !it.keeps_server_down();
-            let missed =
-                faults(tried.iter().filter(|it| it.lacked_rival && has_reconnects(&it.attempt)));
+            let missed = distinct_faults(
+                results.iter().filter(|it| it.lacked_rival && has_reconnects(&it.attempt)),
+            );
             missed.into_iter().flat_map(|it| retimed(it, baseline)).collect()
         }
         _ => Vec::new(),
     };
     let mut new = Vec::new();
     for attempt in all {
-        if !new.contains(&attempt) && tried.iter().all(|it| it.attempt != attempt) {
+        if !new.contains(&attempt) && results.iter().all(|it| it.attempt != attempt) {
             new.push(attempt);
         }
     }
     new
 }
 
-/// Returns the attempts that only the order of a pool has kept harmless, with stops that cover the
-/// time from the release until the next request.
-pub fn stalled(made: &[AttemptRecord]) -> impl Iterator<Item = Attempt> {
-    let pooled = made.iter().filter(|it| it.aftermath.near_miss == Some(NearMiss::Pooled));
-    let pooled = pooled.filter_map(|it| Some((&it.attempt, it.aftermath.behind?)));
-    let unstalled = pooled.filter(|(attempt, _)| attempt.stall.is_none());
-    unstalled.flat_map(|(attempt, [released, asked])| {
-        // No message shows which start changes the pool's order.
-        // So the stops overlap, a quarter apart.
-        successors(asked.checked_sub(STALL / 4), |it| it.checked_sub(STALL / 4))
-            .take_while(move |it| *it > released)
+/// Returns each attempt with a [`NearMiss::Pooled`] several times, each time with another stall.
+///
+/// The copy's pool of connections has sent the next request for the lock behind a late release, so
+/// the two could not race. A [`Stall`] between them can change which connection the pool lends.
+pub fn stalled(records: &[AttemptRecord]) -> impl Iterator<Item = Attempt> {
+    let pooled = records.iter().filter(|it| it.aftermath.near_miss == Some(NearMiss::Pooled));
+    let unstalled = pooled.filter(|record| record.attempt.stall.is_none());
+    let timed = unstalled.filter_map(|record| Some((&record.attempt, record.aftermath.behind?)));
+    timed.flat_map(|(attempt, [released_after, asked_again_after])| {
+        // No message shows when a stall has to begin to change the pool's order.
+        // So the stalls overlap, a quarter of their length apart.
+        let earlier = |start: &Duration| start.checked_sub(STALL / 4);
+        successors(earlier(&asked_again_after), earlier)
+            .take_while(move |start| *start > released_after)
             .map(|after| Attempt { stall: Some(Stall { after, length: STALL }), ..attempt.clone() })
     })
 }
@@ -72,12 +78,12 @@ pub fn stalled(made: &[AttemptRecord]) -> impl Iterator<Item = Attempt> {
 ///
 /// A server that loses the counter of the tokens gives the first token out again.
 /// Only then do two holders have the same one.
-pub fn in_first_hold(tried: &[FaultResult], baseline: &Baseline) -> Vec<Attempt> {
-    let has_only_overlaps = tried.iter().map(FaultResult::level).max() == Some(Level::Overlaps);
+pub fn in_first_hold(results: &[FaultResult], baseline: &Baseline) -> Vec<Attempt> {
+    let has_only_overlaps = results.iter().map(FaultResult::level).max() == Some(Level::Overlaps);
     if !has_only_overlaps || baseline.has_unfenced_order || baseline.facts.has_sessions {
         return Vec::new();
     }
-    let overlaps = tried.iter().filter(|it| it.level() == Level::Overlaps).map(|it| &it.attempt);
+    let overlaps = results.iter().filter(|it| it.level() == Level::Overlaps).map(|it| &it.attempt);
     let mut all: Vec<Attempt> = Vec::new();
     for attempt in overlaps.filter(|it| it.hits_servers()) {
         // The holder has its token after the last answer of its server.
@@ -99,26 +105,28 @@ pub fn in_first_hold(tried: &[FaultResult], baseline: &Baseline) -> Vec<Attempt>
 ///
 /// The earlier attempts decide which server a copy uses, and when that server's next tick ends a
 /// session.
-pub fn in_hold_of_overlap(part: &CaseResults, baseline: &Baseline) -> Option<Vec<Attempt>> {
-    let overlap = part.least(Goal::TwoHolders)?;
-    let lost = part.least(Goal::LostData)?;
-    let made = overlap.plan.as_ref()?.attempts().iter();
-    let made =
-        made.filter_map(|it| Some((it.began_after?, Attempt { began_after: None, ..it.clone() })));
-    let (grants, _) = made.clone().find(|(_, attempt)| *attempt == overlap.attempt)?;
-    let earlier = made.filter(|(began_after, _)| *began_after < grants);
+pub fn in_hold_of_overlap(case: &CaseResults, baseline: &Baseline) -> Option<Vec<Attempt>> {
+    let overlap = case.least(Goal::TwoHolders)?;
+    let lost = case.least(Goal::LostData)?;
+    let planned = overlap.plan.as_ref()?.attempts().iter();
+    let begun = planned
+        .filter_map(|it| Some((it.began_after?, Attempt { began_after: None, ..it.clone() })));
+    let (grants, _) = begun.clone().find(|(_, attempt)| *attempt == overlap.attempt)?;
+    let earlier = begun.filter(|(began_after, _)| *began_after < grants);
     let mut all = Vec::from_iter(earlier.map(|(_, attempt)| attempt));
     let moment = Moment { grants, ..lost.attempt.moment.clone() };
     all.push(sized(&lost.attempt.row, overlap.size, &moment, baseline));
     // Each of the two margins may be off by one tolerance.
     let do_margins_differ = || lost.size > overlap.size + 2 * tolerance(lost.size);
-    (all.len() > 1 && do_margins_differ()).then_some(all)
+    // The search has already tried the last attempt without earlier ones.
+    let has_earlier = all.len() > 1;
+    (has_earlier && do_margins_differ()).then_some(all)
 }
 
 /// Returns the first attempts that differ in more than their moment.
-fn faults<'t>(tried: impl Iterator<Item = &'t FaultResult>) -> Vec<&'t Attempt> {
+fn distinct_faults<'t>(results: impl Iterator<Item = &'t FaultResult>) -> Vec<&'t Attempt> {
     let mut all: Vec<&Attempt> = Vec::new();
-    for FaultResult { attempt, .. } in tried {
+    for FaultResult { attempt, .. } in results {
         if all.iter().all(|it| **it != Attempt { moment: it.moment.clone(), ..attempt.clone() }) {
             all.push(attempt);
         }
@@ -127,7 +135,10 @@ fn faults<'t>(tried: impl Iterator<Item = &'t FaultResult>) -> Vec<&'t Attempt> 
     all
 }
 
-fn moved<'a>(attempt: &'a Attempt, baseline: &'a Baseline) -> impl Iterator<Item = Attempt> + 'a {
+fn at_all_moments<'a>(
+    attempt: &'a Attempt,
+    baseline: &'a Baseline,
+) -> impl Iterator<Item = Attempt> + 'a {
     let moments =
         moments_of(baseline, &attempt.row).chain(other_renewals_of(baseline, &attempt.row));
     moments.map(|it| Attempt { moment: it.clone(), ..attempt.clone() })
@@ -147,5 +158,5 @@ fn retimed(attempt: &Attempt, baseline: &Baseline) -> Vec<Attempt> {
     let requests = moments_of(baseline, &attempt.row)
         .filter(|it| it.kind.phase == Phase::Sent && baseline.facts.has(Need::Quorum));
     let unanswered = requests.map(|it| Attempt { moment: it.later_by(TICK), ..attempt.clone() });
-    shorter.chain(unanswered).chain(moved(attempt, baseline)).collect()
+    shorter.chain(unanswered).chain(at_all_moments(attempt, baseline)).collect()
 }

@@ -16,16 +16,16 @@ pub struct Progress {
 
 struct Planned {
     /// The name of its margin or case.
-    part: &'static str,
+    case: &'static str,
     attempt: Attempt,
 }
 
 impl Progress {
-    pub fn new(parts: impl IntoIterator<Item = (&'static str, Vec<Attempt>)>) -> Self {
-        let named = |(part, all): (_, Vec<_>)| {
-            all.into_iter().map(move |attempt| Planned { part, attempt })
+    pub fn new(by_case: impl IntoIterator<Item = (&'static str, Vec<Attempt>)>) -> Self {
+        let named = |(case, all): (_, Vec<_>)| {
+            all.into_iter().map(move |attempt| Planned { case, attempt })
         };
-        let left = Vec::from_iter(parts.into_iter().flat_map(named));
+        let left = Vec::from_iter(by_case.into_iter().flat_map(named));
         Self { total: left.len(), left: Mutex::new(left) }
     }
 
@@ -34,11 +34,11 @@ impl Progress {
     }
 
     /// A margin or case needs no further attempt.
-    pub fn finish_part(&self, name: &str) {
-        self.left().retain(|it| it.part != name);
+    pub fn finish_case(&self, name: &str) {
+        self.left().retain(|it| it.case != name);
     }
 
-    /// Returns the line for the user. `name` is the part that is at work.
+    /// Returns the line for the user. `name` is the margin or case that is at work.
     pub fn status(&self, name: &str) -> String {
         match (self.total, self.left().len()) {
             (0, _) => format!("trying `{name}`"),

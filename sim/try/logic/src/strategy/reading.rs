@@ -16,9 +16,9 @@ pub fn learn_reading(settings: &Settings, log: &Log) -> Option<Reading> {
     let known = &log.plan.reading;
     let mut learnt = known.clone();
     // Only the first run of a search may learn this. Later ones have to repeat its steps.
-    let is_first = matches!(log.plan.faults, Faults::None)
+    let is_first_run = matches!(log.plan.faults, Faults::None)
         || log.plan.rounds().is_some_and(|it| it.list.is_empty());
-    if is_first && known.hidden_writes.is_empty() {
+    if is_first_run && known.hidden_writes.is_empty() {
         learnt.hidden_writes.clone_from(&log.observations.statements.hidden_writes);
     }
     if !is_judged_without_holds(settings, log) && log.plan.rounds().is_none() {

@@ -67,7 +67,8 @@ pub fn measure_and_replay(
     }
     let mut plan = Plan { reading: first.log.plan.reading.clone(), ..plan.clone() };
     if let Faults::AtMoments(series) = &mut plan.faults {
-        let mut search = Search::new(runner, &first, Limits::default(), false);
+        let is_whole = false;
+        let mut search = Search::new(runner, &first, Limits::default(), is_whole);
         Arc::make_mut(&mut search.baseline).is_scheduled = how.keeps_schedule;
         if how.needs_lease {
             search.measure_lease()?;
@@ -79,6 +80,7 @@ pub fn measure_and_replay(
 
 /// Returns the answer for the run of a saved plan.
 /// A pass counts only if each of its attempts could have done harm.
+/// The fault of a round or of a timed attempt also has to pass at the other steps.
 pub fn replay(runner: &dyn Runner, plan: &Plan) -> Result<Answer, RunError> {
     if needs_rounds(plan) {
         return in_rounds(runner, plan);
@@ -98,7 +100,7 @@ pub fn replay(runner: &dyn Runner, plan: &Plan) -> Result<Answer, RunError> {
     // The run of the failure has ended before the others.
     for (entry, attempt) in attempts.filter(|(_, it)| it.began_after.is_some()) {
         answer.doubts.extend(match log.made.iter().rfind(|it| it.entry == entry) {
-            Some(made) if made.has_target() => weakness(made, settings, log),
+            Some(record) if record.has_target() => weakness(record, settings, log),
             _ => Some(never_came(attempt)),
         });
     }
@@ -217,31 +219,33 @@ fn at_all_moments(
     if first.findings.has_failed {
         return Ok(Answer::of(Arc::new(first), runner.settings()));
     }
-    let mut search = Search::new(runner, &first, Limits::default(), false);
+    let is_whole = false;
+    let mut search = Search::new(runner, &first, Limits::default(), is_whole);
     let moved =
         |moment: &Moment| Attempt { moment: moment.clone(), began_after: None, ..timed.clone() };
     let attempts = Vec::from_iter(moments_of(&search.baseline, &timed.row).map(moved));
     search.progress = Progress::new([(timed.row.name, attempts.clone())]);
     let mut runs = search.runs(timed.row.name);
     runs.make(attempts)?;
-    let tried = &runs.part.tried;
-    let untried = tried.is_empty().then(|| never_came(timed));
-    let first_doubt = || tried.iter().find_map(|it| it.doubt.clone());
+    let results = &runs.case.results;
+    let untried = results.is_empty().then(|| never_came(timed));
+    let first_doubt = || results.iter().find_map(|it| it.doubt.clone());
     let doubts = Vec::from_iter(search.obstacle.clone().or(untried).or_else(first_doubt));
-    let failure = smallest(&search, tried.iter().filter(|it| it.has_failed).collect())?;
+    let failure = smallest(&search, results.iter().filter(|it| it.has_failed).collect())?;
     Ok(failure.unwrap_or(Answer { doubts, ..passed }))
 }
 
 /// Returns why the pass of an attempt says little. `None` if it counts.
-fn weakness(made: &AttemptRecord, settings: &Settings, log: &Log) -> Option<Doubt> {
+fn weakness(record: &AttemptRecord, settings: &Settings, log: &Log) -> Option<Doubt> {
     // A fix may change the writes by which the plan knows an order.
     // So any write shows that the copies go on.
-    let over_at = made.began + made.attempt.moment.delay + made.size;
+    let over_at = record.began + record.attempt.moment.delay + record.size;
     let has_written =
         log.steps.iter().any(|it| it.at > over_at && it.is(Phase::Sent, Purpose::Write));
-    let has_recovered = made.aftermath.is_settled || has_written || made.attempt.pairs.is_some();
-    let is_weak = made.aftermath.near_miss.is_some() || !has_recovered;
-    is_weak.then(|| doubt_of(made, settings, log)).flatten()
+    let has_recovered =
+        record.aftermath.is_settled || has_written || record.attempt.pairs.is_some();
+    let is_weak = record.aftermath.near_miss.is_some() || !has_recovered;
+    is_weak.then(|| doubt_of(record, settings, log)).flatten()
 }
 
 fn never_came(Attempt { row, moment, .. }: &Attempt) -> Doubt {

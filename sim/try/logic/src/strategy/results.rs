@@ -46,25 +46,26 @@ pub struct FaultResult {
 impl FaultResult {
     /// Returns the result of the attempt that a run has made at this place.
     pub fn of(Judged { log, findings }: &Judged, place: usize, settings: &Settings) -> Self {
-        let made = &log.made[place];
+        let record = &log.made[place];
         let next = log.made.get(place + 1);
+        let is_first_of_run = place == 0;
         let own = findings.verdict.violations.iter().filter(|it| {
-            (place == 0 || it.at > made.began) && next.is_none_or(|next| it.at <= next.began)
+            (is_first_of_run || it.at > record.began) && next.is_none_or(|next| it.at <= next.began)
         });
-        let attempt = made.attempt.clone();
+        let attempt = record.attempt.clone();
         // A part of a clock step can be a pause.
-        let stop = if is_of_clock(attempt.row.act) { attempt.slow.pause } else { Duration::ZERO };
+        let pause = if is_of_clock(attempt.row.act) { attempt.slow.pause } else { Duration::ZERO };
         let has_failed = own.clone().any(|it| !settings.accepts(it.kind));
         Self {
             attempt,
-            size: made.size + stop,
+            size: record.size + pause,
             kinds: own.clone().map(|it| it.kind).collect(),
             has_failed,
-            sentence: log.sentence(made),
+            sentence: log.sentence(record),
             detail: own.rev().max_by_key(|it| Level::of([it.kind])).map(|it| it.detail.clone()),
-            blocked: (made.aftermath.blocked, made.has_blocked()),
+            blocked: (record.aftermath.blocked, record.has_blocked()),
             doubt: None,
-            lacked_rival: made.aftermath.near_miss.is_some_and(NearMiss::needs_rival),
+            lacked_rival: record.aftermath.near_miss.is_some_and(NearMiss::needs_rival),
             plan: has_failed.then(|| Arc::new(log.saved_plan())),
             run: None,
         }
@@ -126,7 +127,7 @@ pub fn worst<'t>(all: impl Iterator<Item = &'t FaultResult>) -> Option<&'t Fault
 #[derive(Default)]
 pub struct CaseResults {
     pub name: &'static str,
-    pub tried: Vec<FaultResult>,
+    pub results: Vec<FaultResult>,
     /// For a margin, all sizes up to this one were tried.
     pub reach: Duration,
     pub runs: u64,
@@ -136,7 +137,7 @@ pub struct CaseResults {
 
 impl CaseResults {
     pub fn append(&mut self, mut later: Self) {
-        self.tried.append(&mut later.tried);
+        self.results.append(&mut later.results);
         self.runs += later.runs;
         if self.misuses.is_empty() {
             self.misuses = later.misuses;
@@ -144,17 +145,17 @@ impl CaseResults {
     }
 
     pub fn least(&self, goal: Goal) -> Option<&FaultResult> {
-        self.tried.iter().filter(|it| it.shows(goal)).min_by_key(|it| it.size)
+        self.results.iter().filter(|it| it.shows(goal)).min_by_key(|it| it.size)
     }
 }
 
 /// Returns why an attempt with a near miss, or without a recovery, says little.
-pub fn doubt_of(made: &AttemptRecord, settings: &Settings, log: &Log) -> Option<Doubt> {
+pub fn doubt_of(record: &AttemptRecord, settings: &Settings, log: &Log) -> Option<Doubt> {
     let contend = match settings.has_load {
         true => "Let the load order from several copies at the same time, several times a second.",
         false => "Let the copies ask for the lock more often under test, or raise `--copies`.",
     };
-    let (cause, next_step) = match (made.aftermath.near_miss, log.span.end) {
+    let (cause, next_step) = match (record.aftermath.near_miss, log.span.end) {
         (Some(NearMiss::Unprotected), _) => {
             ("A copy then worked without the lock, and no other copy happened to have it.", contend)
         }
@@ -171,7 +172,7 @@ pub fn doubt_of(made: &AttemptRecord, settings: &Settings, log: &Log) -> Option<
             "Take a new value for each request and compare it in the release, or check a fencing token. `fencepost check` tries many more orders of the two.",
         ),
         (Some(NearMiss::Unrivalled), _) => ("No other copy came for the lock meanwhile.", contend),
-        _ if made.aftermath.has_finished => return None,
+        _ if record.aftermath.has_finished => return None,
         (_, End::Limit) => {
             ("The run ended before the copies had got over that.", "Raise `--limit`.")
         }
@@ -195,5 +196,5 @@ pub fn doubt_of(made: &AttemptRecord, settings: &Settings, log: &Log) -> Option<
             "Let each copy ask again after an error, with a timeout for each command. Give the copies more work, and a lease of at most 10 minutes.",
         ),
     };
-    Some(doubt(format!("{} {cause}", log.sentence(made)), next_step))
+    Some(doubt(format!("{} {cause}", log.sentence(record)), next_step))
 }

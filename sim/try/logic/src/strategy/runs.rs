@@ -40,6 +40,7 @@ const MOST_STALLS: usize = 24;
 struct Setup {
     stock: u64,
     times_rivals: bool,
+    /// See [`Series::shift`].
     shift: usize,
 }
 
@@ -54,22 +55,23 @@ pub struct Runs<'r> {
     /// Whether the user's limits allow a stall.
     pub may_stall: bool,
     pub progress: &'r Progress,
-    pub part: CaseResults,
+    /// The results so far of the margin or case that these runs are for.
+    pub case: CaseResults,
 }
 
 impl Runs<'_> {
     /// Makes the attempts, or as many as the answer needs.
     pub fn make(&mut self, mut left: Vec<Attempt>) -> Result<(), RunError> {
         let all = left.clone();
-        let is_known = |it: &Attempt| self.part.tried.iter().any(|tried| tried.attempt == *it);
+        let is_known = |it: &Attempt| self.case.results.iter().any(|result| result.attempt == *it);
         left.retain(|it| self.is_whole || !is_known(it));
-        let before = self.part.tried.len();
+        let before = self.case.results.len();
         let baseline = self.baseline;
         let mut setup = self.first_setup();
         let mut repeated = Vec::new();
         let mut stalls = 0;
         while !left.is_empty() && !self.runner.is_stopped() && !self.is_decided(before) {
-            self.runner.tell(&self.progress.status(self.part.name));
+            self.runner.tell(&self.progress.status(self.case.name));
             let Some(run) = self.run_to_loss(&left, setup)? else { break };
             if setup.times_rivals && self.fails_by_timing(&run, setup)? {
                 setup.times_rivals = false;
@@ -79,17 +81,18 @@ impl Runs<'_> {
                 if self.relax(&mut setup, &mut left, run.findings.has_failed) {
                     continue;
                 }
-                self.part.tried.push(FaultResult::unmade(left.swap_remove(0), run, baseline));
+                self.case.results.push(FaultResult::unmade(left.swap_remove(0), run, baseline));
                 break;
             }
             let at_risk = self.with_rival_at_risk(&run.log);
             let room = if self.may_stall { MOST_STALLS - stalls } else { 0 };
             let stalled = Vec::from_iter(near_misses::stalled(&run.log.made).take(room));
             stalls += stalled.len();
-            let done = self.take(run);
+            let done = self.keep_results(run);
             let mut places = 0..;
-            let made = left.extract_if(.., |_| places.next().is_some_and(|it| done.contains(&it)));
-            self.progress.finish(&Vec::from_iter(made));
+            let finished =
+                left.extract_if(.., |_| places.next().is_some_and(|it| done.contains(&it)));
+            self.progress.finish(&Vec::from_iter(finished));
             left.splice(..0, stalled);
             for attempt in at_risk {
                 if repeated.len() < MOST_AT_RISK && !repeated.contains(&attempt) {
@@ -100,7 +103,7 @@ impl Runs<'_> {
         }
         if !self.runner.is_stopped() {
             self.progress.finish(&all);
-            self.runner.tell(&self.progress.status(self.part.name));
+            self.runner.tell(&self.progress.status(self.case.name));
         }
         Ok(())
     }
@@ -131,10 +134,11 @@ impl Runs<'_> {
 
     /// No moment has come in a run. Changes the next one, and returns whether that is worth a try.
     fn relax(&self, setup: &mut Setup, left: &mut [Attempt], has_failed: bool) -> bool {
+        let has_further_server = setup.shift + 1 < self.baseline.facts.shard.len();
         if setup.times_rivals {
             // The remaining moments need a rival that is awake.
             setup.times_rivals = false;
-        } else if setup.shift + 1 < self.baseline.facts.shard.len()
+        } else if has_further_server
             && left.iter().any(|it| it.needs_copy_at_follower(self.baseline))
         {
             setup.shift += 1;
@@ -156,9 +160,9 @@ impl Runs<'_> {
         if self.baseline.may_have_sessions() {
             return Vec::new();
         }
-        let missed = log.made.iter().filter(|made| {
-            made.aftermath.near_miss.is_some_and(NearMiss::needs_rival)
-                && made.attempt.new_rival != Some(Arrival::AtRisk)
+        let missed = log.made.iter().filter(|record| {
+            record.aftermath.near_miss.is_some_and(NearMiss::needs_rival)
+                && record.attempt.new_rival != Some(Arrival::AtRisk)
         });
         missed
             .map(|it| Attempt { new_rival: Some(Arrival::AtRisk), ..it.attempt.clone() })
@@ -168,19 +172,19 @@ impl Runs<'_> {
     /// Makes one attempt in a run of its own, with the user's stock.
     /// The result is no part of the answer.
     pub fn alone(&mut self, attempt: Attempt) -> Result<Option<FaultResult>, RunError> {
-        let before = self.part.tried.len();
+        let before = self.case.results.len();
         let stock = self.first.stock;
         let run = self.run(&[attempt], None, Setup { stock, times_rivals: false, shift: 0 })?;
         if let Some(run) = run {
-            self.take(run);
+            self.keep_results(run);
         }
-        Ok(self.part.tried.drain(before..).rev().max_by_key(FaultResult::level))
+        Ok(self.case.results.drain(before..).rev().max_by_key(FaultResult::level))
     }
 
     fn is_decided(&self, since: usize) -> bool {
         match self.is_whole {
-            true => is_decided(&self.part.tried[since..], Level::LosesData),
-            false => is_decided(&self.part.tried, Level::GetsStuck),
+            true => is_decided(&self.case.results[since..], Level::LosesData),
+            false => is_decided(&self.case.results, Level::GetsStuck),
         }
     }
 
@@ -198,7 +202,7 @@ impl Runs<'_> {
             shift: setup.shift,
             ends_at_loss: self.is_whole,
         };
-        self.part.runs += 1;
+        self.case.runs += 1;
         run_unless_stopped(
             self.runner,
             &Plan { stock: setup.stock, ..self.first.with(Faults::AtMoments(series)) },
@@ -234,40 +238,41 @@ impl Runs<'_> {
     }
 
     /// Keeps the results of a run. Returns the places of the attempts that need no further run.
-    fn take(&mut self, run: Judged) -> BTreeSet<usize> {
+    fn keep_results(&mut self, run: Judged) -> BTreeSet<usize> {
         let run = Arc::new(run);
         let settings = self.runner.settings();
         let mut done = BTreeSet::new();
-        if self.part.misuses.is_empty() {
-            self.part.misuses.clone_from(&run.findings.misuses);
+        if self.case.misuses.is_empty() {
+            self.case.misuses.clone_from(&run.findings.misuses);
         }
         let all = &run.log.made;
-        for (place, made) in all.iter().enumerate() {
-            let mut tried = FaultResult::of(&run, place, settings);
-            let near_miss = made.aftermath.near_miss;
-            let is_repeated = all[place + 1..].iter().any(|it| it.entry == made.entry);
+        for (place, record) in all.iter().enumerate() {
+            let mut result = FaultResult::of(&run, place, settings);
+            let near_miss = record.aftermath.near_miss;
+            let is_repeated = all[place + 1..].iter().any(|it| it.entry == record.entry);
             // The pairs use up the work.
             // The single race at their statement shows whether the copies go on.
-            let is_unsettled = !made.aftermath.is_settled && made.attempt.pairs.is_none();
-            let is_open = tried.kinds.is_empty() && (near_miss.is_some() || is_unsettled);
+            let is_unsettled = !record.aftermath.is_settled && record.attempt.pairs.is_none();
+            let is_inconclusive = result.kinds.is_empty() && (near_miss.is_some() || is_unsettled);
             // The first attempt of a run has all the work, and rivals that have started together.
-            let is_first = all[0].entry == made.entry;
-            let is_spent =
-                made.aftermath.is_settled && near_miss.is_some_and(|it| it != NearMiss::Unrivalled);
-            let may_clear = is_open && !near_miss.is_some_and(|it| it.is_lasting(self.baseline));
-            let has_other_result = is_repeated || done.contains(&made.entry);
-            let deserves_new_run = !is_first && !is_spent;
+            let is_first_of_run = all[0].entry == record.entry;
+            let is_spent = record.aftermath.is_settled
+                && near_miss.is_some_and(|it| it != NearMiss::Unrivalled);
+            let may_clear =
+                is_inconclusive && !near_miss.is_some_and(|it| it.is_lasting(self.baseline));
+            let has_other_result = is_repeated || done.contains(&record.entry);
+            let deserves_new_run = !is_first_of_run && !is_spent;
             if may_clear && (has_other_result || deserves_new_run) {
                 continue;
             }
-            done.insert(made.entry);
-            if is_open {
-                tried.doubt = doubt_of(made, settings, &run.log);
+            done.insert(record.entry);
+            if is_inconclusive {
+                result.doubt = doubt_of(record, settings, &run.log);
             }
-            tried.run = (!self.is_whole && !tried.kinds.is_empty()).then(|| run.clone());
-            let has_lost = tried.has_lost_data();
-            if made.has_target() || !tried.kinds.is_empty() {
-                self.part.tried.push(tried);
+            result.run = (!self.is_whole && !result.kinds.is_empty()).then(|| run.clone());
+            let has_lost = result.has_lost_data();
+            if record.has_target() || !result.kinds.is_empty() {
+                self.case.results.push(result);
             }
             // The program may stay broken, and the later faults would get the blame.
             if has_lost {
@@ -279,11 +284,11 @@ impl Runs<'_> {
 }
 
 /// Whether a list of attempts ends with these results. A failure of the level `enough` ends it.
-pub fn is_decided(tried: &[FaultResult], enough: Level) -> bool {
-    let unsettled = tried.iter().filter(|result| {
+pub fn is_decided(results: &[FaultResult], enough: Level) -> bool {
+    let unsettled = results.iter().filter(|result| {
         let (_, stays_blocked) = result.blocked;
         stays_blocked && (result.doubt.is_some() || result.has_failed)
     });
-    tried.iter().any(|it| it.level() >= enough && it.has_failed)
+    results.iter().any(|it| it.level() >= enough && it.has_failed)
         || unsettled.count() >= MOST_UNSETTLED
 }

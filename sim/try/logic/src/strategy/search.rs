@@ -41,9 +41,9 @@ struct Everyday {
 
 /// The results of one margin or case.
 struct Swept {
-    part: CaseResults,
+    case: CaseResults,
     /// Whether the user has kept it from finishing.
-    is_left: bool,
+    is_unfinished: bool,
 }
 
 /// The results of a search.
@@ -55,7 +55,8 @@ pub struct Search<'s> {
     pub limits: Limits,
     /// See [`Runs::is_whole`].
     pub is_whole: bool,
-    pub parts: Vec<CaseResults>,
+    /// The results of each margin and case. It is empty until the search has tried faults.
+    pub by_case: Vec<CaseResults>,
     /// The margins and cases that the user has kept it from finishing.
     pub left: Vec<&'static str>,
     /// Why no fault was tried.
@@ -80,7 +81,7 @@ impl<'s> Search<'s> {
             baseline,
             limits,
             is_whole,
-            parts: Vec::new(),
+            by_case: Vec::new(),
             left: Vec::new(),
             obstacle,
             progress: Progress::default(),
@@ -110,7 +111,7 @@ impl<'s> Search<'s> {
         let mut sums = None;
         if self.is_whole {
             let shared = self.shared();
-            self.parts = each(self.runner, by_name.len(), |runner, task| {
+            self.by_case = each(self.runner, by_name.len(), |runner, task| {
                 shared.sweep(runner, by_name[task], Vec::new())
             })?;
         } else {
@@ -119,22 +120,22 @@ impl<'s> Search<'s> {
             self.sweep_after(everyday.results, &by_name)?;
         }
         self.add_sums(&by_name, sums)?;
-        self.progress.finish_part(ALL_LIMITS.name);
+        self.progress.finish_case(ALL_LIMITS.name);
         Ok(())
     }
 
-    /// Adds the results of rounds, each to the part of its fault.
-    pub fn add_rounds(&mut self, parts: Vec<CaseResults>, runs: u64) {
-        for part in parts {
-            self.rounds += part.tried.len();
-            match self.parts.iter_mut().find(|it| it.name == part.name) {
-                Some(known) => known.append(part),
-                None => self.parts.push(part),
+    /// Adds the results of rounds, each to its margin or case. It also counts their `runs`.
+    pub fn add_rounds(&mut self, by_case: Vec<CaseResults>, runs: u64) {
+        for case in by_case {
+            self.rounds += case.results.len();
+            match self.by_case.iter_mut().find(|it| it.name == case.name) {
+                Some(known) => known.append(case),
+                None => self.by_case.push(case),
             }
         }
-        // The summary adds up the runs of all parts, so any part can have these.
-        if let Some(part) = self.parts.first_mut() {
-            part.runs += runs;
+        // The summary adds up the runs of all cases, so any case can have these.
+        if let Some(case) = self.by_case.first_mut() {
+            case.runs += runs;
         }
     }
 
@@ -144,8 +145,8 @@ impl<'s> Search<'s> {
         let size = self.limits.of(LATE_WRITE.name).unwrap_or(EVERYDAY).min(EVERYDAY);
         let all = races::attempts(&LATE_WRITE, size, &self.baseline).into_iter();
         runs.make(all.filter(|it| it.pairs.is_some() && !size.is_zero()).collect())?;
-        let part = runs.part;
-        self.parts.push(part);
+        let case = runs.case;
+        self.by_case.push(case);
         Ok(())
     }
 
@@ -162,32 +163,32 @@ impl<'s> Search<'s> {
     /// Tries each margin and case whose group has not lost data yet.
     /// `early` has the results of the group `everyday`.
     fn sweep_after(&mut self, mut early: CaseResults, by_name: &[&[Row]]) -> Result<(), RunError> {
-        let has_lost = early.tried.iter().any(FaultResult::has_lost_data);
+        let has_lost = early.results.iter().any(FaultResult::has_lost_data);
         let known = Vec::from_iter(by_name.iter().map(|rows| {
-            Vec::from_iter(early.tried.extract_if(.., |it| it.attempt.row.name == rows[0].name))
+            Vec::from_iter(early.results.extract_if(.., |it| it.attempt.row.name == rows[0].name))
         }));
         let shared = self.shared();
         let count = if has_lost { 0 } else { by_name.len() };
         let sweep = |runner: &dyn Runner, task: usize| {
-            let part = shared.sweep(runner, by_name[task], known[task].clone())?;
-            Ok(Swept { part, is_left: runner.is_stopped() })
+            let case = shared.sweep(runner, by_name[task], known[task].clone())?;
+            Ok(Swept { case, is_unfinished: runner.is_stopped() })
         };
-        let rules_out = |Swept { part, .. }: &Swept, task: usize| {
+        let rules_out = |Swept { case, .. }: &Swept, task: usize| {
             let groups = [Group::Everyday, by_name[task][0].group];
-            within(shared.limits, part).any(|it| it.has_lost_data() && groups.contains(&it.group()))
+            within(shared.limits, case).any(|it| it.has_lost_data() && groups.contains(&it.group()))
         };
         let mut swept = ahead::in_order(self.runner, count, sweep, rules_out)?.into_iter();
-        for (rows, tried) in by_name.iter().zip(known) {
+        for (rows, results) in by_name.iter().zip(known) {
             let unswept = || Swept {
-                part: CaseResults { name: rows[0].name, tried, ..CaseResults::default() },
-                is_left: self.runner.is_stopped(),
+                case: CaseResults { name: rows[0].name, results, ..CaseResults::default() },
+                is_unfinished: self.runner.is_stopped(),
             };
-            let Swept { part, is_left } = swept.next().flatten().unwrap_or_else(unswept);
-            self.progress.finish_part(part.name);
-            self.left.extend(is_left.then_some(part.name));
-            self.parts.push(part);
+            let Swept { case, is_unfinished } = swept.next().flatten().unwrap_or_else(unswept);
+            self.progress.finish_case(case.name);
+            self.left.extend(is_unfinished.then_some(case.name));
+            self.by_case.push(case);
         }
-        self.parts.push(early);
+        self.by_case.push(early);
         Ok(())
     }
 
@@ -197,14 +198,14 @@ impl<'s> Search<'s> {
 
     /// A real server does not show its lease, and outages, wrong clocks and long cuts depend on it.
     fn needs_lease(&self) -> bool {
-        let needs_lease = |row: &Row| {
+        let depends_on_lease = |row: &Row| {
             let has_length = matches!(row.sizes, Sizes::Between(..) | Sizes::Each(_));
             let is_timed_outage = has_length && row.group == Group::Outages;
             let is_clock_or_cut = is_of_clock(row.act) || *row == CUT;
             let may_be_long = self.limits.of(row.name).is_none_or(|it| it > EVERYDAY);
             is_timed_outage || is_clock_or_cut && may_be_long
         };
-        self.limits.rows(&self.baseline.facts).iter().any(needs_lease)
+        self.limits.rows(&self.baseline.facts).iter().any(depends_on_lease)
     }
 
     /// A pause shows the lease on a real server.
@@ -216,10 +217,12 @@ impl<'s> Search<'s> {
         let mut runs = self.runs(PAUSE.name);
         let pauses = sizes::until_rival(&PAUSE, sizes::reach(&PAUSE, baseline), baseline);
         let of_holder = pauses.into_iter().min_by_key(|it| {
-            (it.moment.kind.state != State::Holding, !it.moment.kind.request.is_order())
+            let is_holding = it.moment.kind.state == State::Holding;
+            let is_order = it.moment.kind.request.is_order();
+            (!is_holding, !is_order)
         });
         runs.make(Vec::from_iter(of_holder))?;
-        if let Some(pause) = runs.part.least(Goal::TwoHolders).map(|it| it.size) {
+        if let Some(pause) = runs.case.least(Goal::TwoHolders).map(|it| it.size) {
             self.baseline =
                 Arc::new(Baseline::clone(baseline).with_lease(pause + baseline.silence));
         }
@@ -254,14 +257,14 @@ impl<'s> Search<'s> {
         let make = |runner: &dyn Runner, task: usize| {
             let (name, attempts) = &lists[task];
             let mut runs = shared.runs(runner, name);
-            runs.make(attempts.clone()).map(|()| runs.part)
+            runs.make(attempts.clone()).map(|()| runs.case)
         };
-        let rules_out = |part: &CaseResults, _| is_decided(&part.tried, Level::GetsStuck);
-        let mut parts = ahead::in_order(self.runner, lists.len(), make, rules_out)?;
+        let rules_out = |case: &CaseResults, _| is_decided(&case.results, Level::GetsStuck);
+        let mut by_list = ahead::in_order(self.runner, lists.len(), make, rules_out)?;
         let [.., (_, attempts)] = lists;
-        let sums = parts.pop().flatten().map(|results| Sums { attempts, results });
+        let sums = by_list.pop().flatten().map(|results| Sums { attempts, results });
         let mut results = CaseResults { name, ..CaseResults::default() };
-        parts.into_iter().flatten().for_each(|it| results.append(it));
+        by_list.into_iter().flatten().for_each(|it| results.append(it));
         Ok(Everyday { results, sums })
     }
 
@@ -284,8 +287,9 @@ impl<'s> Search<'s> {
         attempts
     }
 
-    /// Tries the sums of faults. It takes the results of `made` if that has the same attempts.
-    fn add_sums(&mut self, by_name: &[&[Row]], made: Option<Sums>) -> Result<(), RunError> {
+    /// Tries the sums of faults. It takes the results of `made_ahead` if it has the same attempts.
+    /// If a sum of long delays does harm, it also tries the sums of everyday size.
+    fn add_sums(&mut self, by_name: &[&[Row]], made_ahead: Option<Sums>) -> Result<(), RunError> {
         if self.limits.never.contains(ALL_LIMITS.name) || self.is_decided(Group::Everyday) {
             return Ok(());
         }
@@ -294,39 +298,39 @@ impl<'s> Search<'s> {
             own.map(FaultResult::level).max().is_some_and(|alone| alone < Level::GetsStuck)
         });
         let mut runs = self.runs(ALL_LIMITS.name);
-        match made.filter(|it| it.attempts == attempts) {
-            Some(sums) => runs.part = sums.results,
+        match made_ahead.filter(|it| it.attempts == attempts) {
+            Some(sums) => runs.case = sums.results,
             None => runs.make(attempts)?,
         }
-        let mut part = runs.part;
-        if part.tried.iter().any(|it| it.group() == Group::LongDelays && !it.kinds.is_empty()) {
+        let mut case = runs.case;
+        if case.results.iter().any(|it| it.group() == Group::LongDelays && !it.kinds.is_empty()) {
             let mut small = self.runs(ALL_LIMITS.name);
             small.make(cases::sums(&self.limits, EVERYDAY, &self.baseline))?;
-            part.append(small.part);
+            case.append(small.case);
         }
-        self.parts.push(part);
+        self.by_case.push(case);
         Ok(())
     }
 
-    /// Returns the results of a part within the user's limits.
+    /// Returns the results of a margin or case within the user's limits.
     pub fn within_of<'p>(
         &self,
-        part: &'p CaseResults,
+        case: &'p CaseResults,
     ) -> impl Iterator<Item = &'p FaultResult> + use<'p> {
-        within(&self.limits, part)
+        within(&self.limits, case)
     }
 
     pub fn within(&self) -> impl Iterator<Item = &FaultResult> {
-        self.parts.iter().flat_map(|part| self.within_of(part))
+        self.by_case.iter().flat_map(|case| self.within_of(case))
     }
 }
 
 fn within<'p>(
     limits: &Limits,
-    part: &'p CaseResults,
+    case: &'p CaseResults,
 ) -> impl Iterator<Item = &'p FaultResult> + use<'p> {
-    let limit = limits.of(part.name).unwrap_or(Duration::MAX);
-    part.tried.iter().filter(move |it| it.size <= limit)
+    let limit = limits.of(case.name).unwrap_or(Duration::MAX);
+    case.results.iter().filter(move |it| it.size <= limit)
 }
 
 /// A row with settings needs clients that only a scenario has.
@@ -351,9 +355,9 @@ fn obstacle(Judged { log, findings }: &Judged, baseline: &Baseline) -> Option<Do
             "Print `fencepost: acquired` and `fencepost: released`, and let `--setup` leave work to do.",
         ));
     }
-    let has_ended =
+    let has_ended_without_rival =
         log.span.end == End::AllEnded && log.steps.last().is_some_and(|it| it.grants < 2);
-    (has_ended && !baseline.facts.is_role).then(|| {
+    (has_ended_without_rival && !baseline.facts.is_role).then(|| {
         doubt(
             "Only one copy got the lock. The others ended, so no rival could come during a fault.",
             "Run the job in a loop under test.",

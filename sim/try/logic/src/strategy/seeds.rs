@@ -24,6 +24,7 @@ pub struct Seed {
     pub has_failed: bool,
     pub doubts: Vec<Doubt>,
     pub warnings: Vec<String>,
+    /// Whether the run had virtual or real time, and why.
     pub time: (Time, Option<String>),
     pub length: Duration,
 }
@@ -67,15 +68,16 @@ pub fn seeds(
             runner::run(runner, &Plan { seed: seeds.start + 1 + task as u64, ..plan.clone() })?;
         let summary = Seed::of(&run);
         let mut failure = failure();
-        let is_first = failure.as_ref().is_none_or(|it| it.log.plan.seed > run.log.plan.seed);
-        if summary.as_ref().is_some_and(|it| it.has_failed) && is_first {
+        let is_lowest_seed = failure.as_ref().is_none_or(|it| it.log.plan.seed > run.log.plan.seed);
+        if summary.as_ref().is_some_and(|it| it.has_failed) && is_lowest_seed {
             *failure = Some(Arc::new(run));
         }
         Ok(summary)
     })?;
     let failure = failure().take().map(|run| {
         let (_, level) = run.findings.rank();
-        shrink(runner, run, level, &[], 0)
+        let least_faults = 0;
+        shrink(runner, run, level, &[], least_faults)
     });
     let all = [Seed::of(&first)].into_iter().chain(others).flatten().collect();
     Ok(Seeds { all, failure: failure.transpose()? })

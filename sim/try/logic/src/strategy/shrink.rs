@@ -20,18 +20,19 @@ const MOST_PASSES: usize = 8;
 
 /// Returns a run that fails with this level at least.
 /// `guesses` are small plans that may, the best one first.
-/// A plan keeps `least` faults, since the caller knows that the program passes with fewer.
+/// A plan keeps `least_faults`, since the caller knows that the program passes with fewer.
 pub fn shrink(
     runner: &dyn Runner,
     failed: Arc<Judged>,
     level: Level,
     guesses: &[Plan],
-    least: usize,
+    least_faults: usize,
 ) -> Result<Arc<Judged>, RunError> {
     runner.announce(&format!("found a failure ({level}); shrinking it"));
     let failing = |plan: &Plan| -> Result<Option<Arc<Judged>>, RunError> {
         let run = run_unless_stopped(runner, plan)?;
-        Ok(run.filter(|it| it.findings.rank() >= (true, level)).map(Arc::new))
+        let has_failed = true;
+        Ok(run.filter(|it| it.findings.rank() >= (has_failed, level)).map(Arc::new))
     };
     for guess in guesses {
         if let Some(run) = failing(guess)? {
@@ -60,7 +61,7 @@ pub fn shrink(
             let left = count(kept.len() as u64, "fault", "faults");
             runner.tell(&format!("shrinking a failure with {left}"));
             passes += 1;
-            if fewer.len() >= least
+            if fewer.len() >= least_faults
                 && let Some(run) = failing(&plan.keeping(&fewer))?
             {
                 kept = fewer;

@@ -34,9 +34,10 @@ pub fn until_rival(row: &Row, most: Duration, baseline: &Baseline) -> Vec<Attemp
     let is_data_unseen = !baseline.uses_shop && baseline.writes.is_none();
     let is_likely = |moment: &Moment| {
         let kind = &moment.kind;
-        let is_look = is_data_unseen && kind.phase == Phase::Coming && kind.state == State::Holding;
+        let is_look_at_lock =
+            is_data_unseen && kind.phase == Phase::Coming && kind.state == State::Holding;
         let is_before_renewal = kind.is_renewal && kind.phase == Phase::BeforeSending;
-        moment.is_before_write() || is_look || is_before_renewal
+        moment.is_before_write() || is_look_at_lock || is_before_renewal
     };
     let can_wait = |moment: &Moment| match row.act {
         Act::Pause => true,
@@ -69,9 +70,9 @@ pub fn everywhere(rows: &[Row], size: Duration, baseline: &Baseline) -> Vec<Atte
         all.extend(moments.map(|moment| sized(row, size, moment, baseline)));
         all.extend(at_earlier_timer(row, size, baseline));
         // TCP can delay a request for twice as long as the cut lasts.
-        let outlasts =
+        let outlasts_lease =
             matches!(baseline.expiry, Expiry::After(lease) if 2 * size + baseline.hold > lease);
-        if row.act == Act::Cut && outlasts && !baseline.facts.has_sessions {
+        if row.act == Act::Cut && outlasts_lease && !baseline.facts.has_sessions {
             all.extend(moments_of(baseline, row).filter(|it| it.is_release).map(|it| Attempt {
                 new_rival: Some(Arrival::OutOfStep),
                 ..Attempt::new(row, Some(size), it)
@@ -101,13 +102,13 @@ pub fn sized(row: &Row, size: Duration, moment: &Moment, baseline: &Baseline) ->
 }
 
 /// A short hold is over before a rival asks again.
-/// So the holder stops for a part of the step, which uses up the same lease.
+/// So the holder pauses for a part of the step, which uses up the same lease.
 fn clock_step(mut attempt: Attempt, size: Duration, baseline: &Baseline) -> Attempt {
     // Half of a lease may be gone when a fault begins. So a step matters from the other half on.
     if size + baseline.hold >= baseline.expiry.enough() / 2 {
         // At least half of the size stays a step of the clock.
-        let stop = baseline.expiry.short_stop().saturating_sub(baseline.hold).min(size / 2);
-        attempt.slow.pause = Duration::from_millis(millis(stop));
+        let pause = baseline.expiry.short_stop().saturating_sub(baseline.hold).min(size / 2);
+        attempt.slow.pause = Duration::from_millis(millis(pause));
         attempt.size = Some(size - attempt.slow.pause);
     }
     attempt

@@ -37,11 +37,11 @@ pub fn groups(search: &Search<'_>) -> Vec<GroupResult> {
 
 /// `general` is a doubt about the whole search.
 fn group_result(search: &Search<'_>, group: Group, general: Option<&Doubt>) -> GroupResult {
-    let own = Vec::from_iter(search.parts.iter().filter_map(|part| {
-        Some((part, worst(search.within_of(part).filter(|it| it.group() == group))?))
+    let own = Vec::from_iter(search.by_case.iter().filter_map(|case| {
+        Some((case, worst(search.within_of(case).filter(|it| it.group() == group))?))
     }));
-    let level = own.iter().map(|(_, tried)| tried.level()).max();
-    let mut of_worst = own.iter().filter(|(_, tried)| Some(tried.level()) == level);
+    let level = own.iter().map(|(_, fault)| fault.level()).max();
+    let mut of_worst = own.iter().filter(|(_, fault)| Some(fault.level()) == level);
 
     let first = &search.first.findings;
     let without_fault = Level::of(first.verdict.kinds());
@@ -51,7 +51,7 @@ fn group_result(search: &Search<'_>, group: Group, general: Option<&Doubt>) -> G
         return GroupResult { group, level: without_fault, cause };
     }
     if let Some(level) = level.filter(|it| *it > Level::NotJudged) {
-        let cause = clause(of_worst.map(|(part, tried)| halves(part, tried)).collect());
+        let cause = clause(of_worst.map(|(case, fault)| halves(case, fault)).collect());
         return GroupResult { group, level, cause };
     }
 
@@ -62,7 +62,7 @@ fn group_result(search: &Search<'_>, group: Group, general: Option<&Doubt>) -> G
     } else if level.is_none() && search.obstacle.is_none() && !search.runner.is_stopped() {
         Some("outside of your limits")
     } else {
-        let doubt = general.or_else(|| of_worst.find_map(|(_, tried)| tried.doubt.as_ref()));
+        let doubt = general.or_else(|| of_worst.find_map(|(_, fault)| fault.doubt.as_ref()));
         doubt.map(|it| it.cause.as_str())
     };
     let level = if why_not_judged.is_some() { Level::NotJudged } else { Level::Holds };
@@ -71,12 +71,12 @@ fn group_result(search: &Search<'_>, group: Group, general: Option<&Doubt>) -> G
 
 /// Returns why the search could not have shown every failure within the limits.
 pub fn doubts(search: &Search<'_>) -> Vec<Doubt> {
-    let of_parts = search
-        .parts
+    let of_cases = search
+        .by_case
         .iter()
-        .filter_map(|part| search.within_of(part).find_map(|it| it.doubt.clone()));
+        .filter_map(|case| search.within_of(case).find_map(|it| it.doubt.clone()));
     let mut all = Vec::from_iter(
-        general_doubts(search).into_iter().chain(unprotected_overlap(search)).chain(of_parts),
+        general_doubts(search).into_iter().chain(unprotected_overlap(search)).chain(of_cases),
     );
     all.dedup();
     all
@@ -109,7 +109,7 @@ fn general_doubts(search: &Search<'_>) -> Vec<Doubt> {
 fn unprotected_overlap(search: &Search<'_>) -> Option<Doubt> {
     let overlap = worst(search.within()).filter(|it| it.level() == Level::Overlaps)?;
     let has_loss =
-        search.parts.iter().flat_map(|it| &it.tried).any(|it| it.level() == Level::LosesData);
+        search.by_case.iter().flat_map(|it| &it.results).any(|it| it.level() == Level::LosesData);
     (has_loss || search.baseline.has_unfenced_order).then(|| {
         let cause = format!(
             "`{}` gave overlaps and lost no data, but nothing protects the data from them.",
@@ -145,7 +145,7 @@ fn close_limits(search: &Search<'_>) -> Option<Doubt> {
 pub fn warnings(search: &Search<'_>) -> Vec<String> {
     let mut all = search.first.findings.warnings.clone();
     if search.first.findings.misuses.is_empty() && !search.is_whole {
-        all.extend(search.parts.iter().flat_map(|it| &it.misuses).next().cloned());
+        all.extend(search.by_case.iter().flat_map(|it| &it.misuses).next().cloned());
     }
     let is_power_loss = |it: &FaultResult| {
         it.attempt.hits_servers()
@@ -163,8 +163,9 @@ pub fn warnings(search: &Search<'_>) -> Vec<String> {
 
 /// Says how much was tried.
 pub fn extent(search: &Search<'_>) -> String {
-    let faults = search.parts.iter().map(|it| it.tried.len()).sum::<usize>() - search.rounds;
-    let runs = 1 + search.parts.iter().map(|it| it.runs).sum::<u64>();
+    let faults = search.by_case.iter().map(|it| it.results.len()).sum::<usize>() - search.rounds;
+    let runs_without_faults = 1;
+    let runs = runs_without_faults + search.by_case.iter().map(|it| it.runs).sum::<u64>();
     let moments = count(search.baseline.moments.len() as u64, "moment", "moments");
     let rounds = (search.rounds > 0).then(|| count(search.rounds as u64, "round", "rounds"));
     let attempts = (faults > 0 || rounds.is_none())
@@ -177,12 +178,12 @@ pub fn extent(search: &Search<'_>) -> String {
 }
 
 /// Returns a fault and its result, as the two halves of a sentence.
-fn halves(part: &CaseResults, tried: &FaultResult) -> (String, &'static str) {
-    let row = if part.name == ALL_LIMITS.name { &ALL_LIMITS } else { &tried.attempt.row };
+fn halves(case: &CaseResults, fault: &FaultResult) -> (String, &'static str) {
+    let row = if case.name == ALL_LIMITS.name { &ALL_LIMITS } else { &fault.attempt.row };
     let size = if table::has_margin(row) {
-        format!(" {}", about(millis(tried.size)))
+        format!(" {}", about(millis(fault.size)))
     } else {
         String::new()
     };
-    (format!("{}{size}", row.in_words), result(&Vec::from_iter(tried.kinds.iter().copied())))
+    (format!("{}{size}", row.in_words), result(&Vec::from_iter(fault.kinds.iter().copied())))
 }

@@ -1,9 +1,12 @@
-//! Tries the rows of one margin or case, on any core.
+//! Tries one margin, such as `pause`, or one case, such as `holder-killed`.
+//! Each has one or more rows in the table of faults.
 //!
 //! A margin goes up through its sizes. A case makes its planned attempts, and then those that their
-//! results suggest. For example, an outage gives two holders, and tokens save the data. It comes
-//! again in the first hold, whose token a server may give out twice. A sweep sees no result of
-//! another margin or case.
+//! results suggest. For example, an outage gives two holders, and fencing tokens save the data.
+//! The sweep repeats that outage in the first hold, whose token a server may give out twice.
+//!
+//! A sweep sees no result of another margin or case, so it can run on any core.
+//! It cannot find a failure that needs two of them together. `search` tries the sums of faults.
 
 use std::sync::Arc;
 
@@ -42,7 +45,7 @@ impl<'s> Shared<'s> {
             is_whole,
             may_stall,
             progress,
-            part: CaseResults { name, ..CaseResults::default() },
+            case: CaseResults { name, ..CaseResults::default() },
         }
     }
 
@@ -56,6 +59,7 @@ impl<'s> Shared<'s> {
         }
     }
 
+    /// Makes the attempts of one margin or case. All `rows` have its name.
     /// `known` are the results that the rows have already.
     pub fn sweep(
         self,
@@ -64,27 +68,27 @@ impl<'s> Shared<'s> {
         known: Vec<FaultResult>,
     ) -> Result<CaseResults, RunError> {
         let mut runs = self.runs(runner, rows[0].name);
-        runs.part.tried = known;
+        runs.case.results = known;
         if table::has_margin(&rows[0]) {
             margin::search(&mut runs, rows, self.limits.of(rows[0].name))?;
-            return Ok(runs.part);
+            return Ok(runs.case);
         }
         runs.make(self.planned(rows))?;
         // Only one attempt of a run meets its first hold.
-        for attempt in near_misses::in_first_hold(&runs.part.tried, runs.baseline) {
-            if !runs.part.tried.iter().any(FaultResult::has_lost_data) {
+        for attempt in near_misses::in_first_hold(&runs.case.results, runs.baseline) {
+            if !runs.case.results.iter().any(FaultResult::has_lost_data) {
                 let lost = runs.alone(attempt)?.filter(FaultResult::has_lost_data);
-                runs.part.tried.extend(lost);
+                runs.case.results.extend(lost);
             }
         }
         if runs.is_whole {
-            runs.make(near_misses::attempts(&runs.part.tried, runs.baseline))?;
+            runs.make(near_misses::attempts(&runs.case.results, runs.baseline))?;
         }
-        if runs.part.tried.iter().all(|it| it.level() < Level::GetsStuck) {
+        if runs.case.results.iter().all(|it| it.level() < Level::GetsStuck) {
             let mut more = cases::at_new_node(rows, self.limits, self.baseline);
-            more.retain(|it| runs.part.tried.iter().all(|tried| tried.attempt != *it));
+            more.retain(|it| runs.case.results.iter().all(|result| result.attempt != *it));
             runs.make(more)?;
         }
-        Ok(runs.part)
+        Ok(runs.case)
     }
 }

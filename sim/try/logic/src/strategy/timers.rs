@@ -30,7 +30,7 @@ pub fn doubt_beyond_real_timeout(
 ) -> Result<(), RunError> {
     let row = &rows[0];
     let baseline = &**runs.baseline;
-    let has_passed = runs.part.tried.iter().all(|it| it.kinds.is_empty());
+    let has_passed = runs.case.results.iter().all(|it| it.kinds.is_empty());
     let may_be_chance = has_passed && baseline.locks_on_real_server() && row.act != Act::Pause;
     if !may_be_chance || is_of_clock(row.act) && ignores_clocks(runs, rows, sizes)? {
         return Ok(());
@@ -50,8 +50,8 @@ pub fn doubt_beyond_real_timeout(
     );
     // Half of a lease may be gone when a fault begins.
     let least = baseline.real_lease.map_or(least, |it| least.min(it / 2));
-    for tried in runs.part.tried.iter_mut().filter(|it| it.size >= least) {
-        tried.doubt = Some(doubt(
+    for result in runs.case.results.iter_mut().filter(|it| it.size >= least) {
+        result.doubt = Some(doubt(
             cause.clone(),
             "Ask `fencepost check`, or give the lock a longer time-out.",
         ));
@@ -64,8 +64,8 @@ pub fn doubt_beyond_real_timeout(
 fn ignores_clocks(runs: &mut Runs<'_>, rows: &[Row], sizes: &[Duration]) -> Result<bool, RunError> {
     let baseline = &**runs.baseline;
     let (Some(lease), Some(&size)) = (baseline.real_lease, sizes.last()) else { return Ok(false) };
-    let has_passed = |tried: &[FaultResult]| {
-        !tried.is_empty() && tried.iter().all(|it| it.kinds.is_empty() && it.doubt.is_none())
+    let has_passed = |results: &[FaultResult]| {
+        !results.is_empty() && results.iter().all(|it| it.kinds.is_empty() && it.doubt.is_none())
     };
     let slowed = |row: &Row, size, pause| {
         let slow = Sum { pause: at_tick(pause), ..Sum::default() };
@@ -90,9 +90,9 @@ fn ignores_clocks(runs: &mut Runs<'_>, rows: &[Row], sizes: &[Duration]) -> Resu
 
 /// Makes attempts whose faults are not the user's, so their results are no part of the answer.
 fn probe(runs: &mut Runs<'_>, attempts: Vec<Attempt>) -> Result<Vec<FaultResult>, RunError> {
-    let part = CaseResults { name: runs.part.name, ..CaseResults::default() };
-    let mut own = Runs { part, is_whole: false, ..*runs };
+    let case = CaseResults { name: runs.case.name, ..CaseResults::default() };
+    let mut own = Runs { case, is_whole: false, ..*runs };
     own.make(attempts)?;
-    runs.part.runs += own.part.runs;
-    Ok(own.part.tried)
+    runs.case.runs += own.case.runs;
+    Ok(own.case.results)
 }

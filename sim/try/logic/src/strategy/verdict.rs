@@ -36,6 +36,9 @@ const SMALL: Duration = Duration::from_millis(300);
 /// A program with a race can fail in an attempt that is not the cause.
 const MOST_SUSPECTS: usize = 4;
 
+/// A smaller plan keeps a fault, since the search has had its run without faults already.
+const LEAST_FAULTS: usize = 1;
+
 /// A leader that sells once a second needs this stock for the longest lease.
 const MOST_STOCK: u64 = 1_000;
 
@@ -91,7 +94,8 @@ pub fn verdict(
     let cases = if let Scope::Cases(names) = scope { &names[..] } else { &[] };
     let after = play_rounds(runner, first, &limits, cases, then.named())?;
     let first = &after.first;
-    let mut search = Search::new(runner, first, after.left.clone().unwrap_or(limits), false);
+    let is_whole = false;
+    let mut search = Search::new(runner, first, after.left.clone().unwrap_or(limits), is_whole);
     let has_rows = || !search.limits.rows(&search.baseline.facts).is_empty();
     let needs_attempts = after.left.is_some() && (*scope == Scope::All || has_rows());
     if needs_attempts {
@@ -107,7 +111,7 @@ pub fn verdict(
     if after.is_complete && *scope != Scope::All {
         search.limits.sizes = Default::default();
     }
-    search.add_rounds(after.parts, after.runs);
+    search.add_rounds(after.by_case, after.runs);
     let is_left = |it: &Named| !after.is_complete || Wanted::of_named(&[*it]).rows.is_empty();
     let then = &then.with(Faults::InHolds(then.named().iter().copied().filter(is_left).collect()));
     conclude(&search, first, scope, then)
@@ -129,7 +133,8 @@ fn conclude(
         let results = search.within().filter(|it| it.group() == group).collect();
         shown.extend(smallest(search, results)?);
     }
-    let loses_without_fault = first.findings.rank() == (true, Level::LosesData);
+    let (has_failed, level) = first.findings.rank();
+    let loses_without_fault = has_failed && level == Level::LosesData;
     if !then.named().is_empty() && !loses_without_fault && !runner.is_stopped() {
         let long = long_faults(search, first, then, *scope == Scope::Plain)?;
         // In real time, a plain `try` stands on these faults alone. The group `everyday` says so.
@@ -156,8 +161,8 @@ fn conclude(
         answer.doubts = doubts;
     }
     answer.warnings.extend(further_warnings(search, &answer));
-    let extent = (!search.parts.is_empty()).then(|| summary::extent(search));
-    let faults = search.parts.iter().map(|it| it.tried.len() as u64).sum();
+    let extent = (!search.by_case.is_empty()).then(|| summary::extent(search));
+    let faults = search.by_case.iter().map(|it| it.results.len() as u64).sum();
     let evidence = Evidence { faults, ..first.findings.evidence.clone() };
     Ok(Answer { groups, extent, evidence, ..answer })
 }
@@ -177,7 +182,7 @@ fn impossible_case(search: &Search<'_>, name: &str) -> Option<Doubt> {
 fn further_warnings(search: &Search<'_>, answer: &Answer) -> Vec<String> {
     let is_misuse = |warning: &String| {
         search.first.findings.misuses.contains(warning)
-            || search.parts.iter().any(|it| it.misuses.contains(warning))
+            || search.by_case.iter().any(|it| it.misuses.contains(warning))
     };
     let lacks_misuses = answer.run.findings.misuses.is_empty();
     let mut warnings = summary::warnings(search);
@@ -203,18 +208,18 @@ pub fn after_named(
     may_restock: bool,
 ) -> Result<Answer, RunError> {
     let settings = runner.settings();
-    let is_open = |it: &Judged| !it.findings.has_failed && !runner.is_stopped();
+    let may_go_on = |it: &Judged| !it.findings.has_failed && !runner.is_stopped();
     let needs_stock = |run: &Judged| {
         let is_sold_out = run.findings.inconclusive.iter().any(|it| it.reason == SOLD_OUT);
         is_sold_out && run.log.plan.stock < MOST_STOCK
     };
-    while may_restock && !settings.has_verify && is_open(&run) && needs_stock(&run) {
+    while may_restock && !settings.has_verify && may_go_on(&run) && needs_stock(&run) {
         // Each try costs a run. The factor 10 reaches `MOST_STOCK` in few of them.
         let restocked = Plan { stock: 10 * run.log.plan.stock, ..run.log.plan.clone() };
         run = Arc::new(runner::run(runner, &restocked)?);
     }
     let plan = &Plan { is_for_rounds: false, ..run.log.plan.clone() };
-    if !is_open(&run) || !run.log.shows_data() || Wanted::of_named(plan.named()).rows.is_empty() {
+    if !may_go_on(&run) || !run.log.shows_data() || Wanted::of_named(plan.named()).rows.is_empty() {
         return Ok(Answer::of(run, settings));
     }
     let calm = first_plan(&plan.with(Faults::None));
@@ -241,12 +246,12 @@ fn worst_of(mut all: Vec<Answer>) -> Answer {
         None => all.iter().rposition(is_worst),
     };
     let lesser_failure = first_failure.filter(|it| Some(*it) < place);
-    let lesser_causes = lesser_failure.map(|it| match rank(&all[it]) {
+    let lesser_causes = lesser_failure.map(|index| match rank(&all[index]) {
         // The first run has no faults, and the worse failure does need one.
-        (_, Level::Overlaps) if it == 0 => {
+        (_, Level::Overlaps) if index == 0 => {
             vec!["The copies overlap even without a fault.".to_owned()]
         }
-        _ => all[it].causes.clone(),
+        _ => all[index].causes.clone(),
     });
     let mut shown = all.swap_remove(place.unwrap_or_default());
     shown.causes.splice(0..0, lesser_causes.unwrap_or_default());
@@ -283,9 +288,9 @@ fn long_faults(
             Expiry::Unknown => LONGEST_LEASE,
             _ => sizes::reach(&PAUSE, baseline),
         };
-        let tried = pauses_until_rival(search, most)?.tried;
-        let doubts = Vec::from_iter(tried.iter().find_map(|it| it.doubt.clone()));
-        let failure = smallest(search, tried.iter().collect())?;
+        let results = pauses_until_rival(search, most)?.results;
+        let doubts = Vec::from_iter(results.iter().find_map(|it| it.doubt.clone()));
+        let failure = smallest(search, results.iter().collect())?;
         return Ok(failure.unwrap_or_else(|| Answer { doubts, ..answer(first.clone()) }));
     }
     let plan = Plan { reading: first.log.plan.reading.clone(), ..then.clone() };
@@ -298,21 +303,21 @@ fn long_faults(
         matches!(baseline.expiry, Expiry::After(lease) if lease <= LONGEST_LEASE);
     let can_aim_at_order = search.obstacle.is_none() && baseline.uses_shop;
     if can_outlast_lease && can_aim_at_order && level < Level::LosesData {
-        let tried = pauses_until_rival(search, sizes::reach(&PAUSE, baseline))?.tried;
+        let results = pauses_until_rival(search, sizes::reach(&PAUSE, baseline))?.results;
         let worse =
-            tried.iter().filter(|it| it.has_failed && (true, it.level()) > (has_failed, level));
+            results.iter().filter(|it| it.has_failed && (!has_failed || it.level() > level));
         if let Some(worse) = smallest(search, worse.collect())? {
             return Ok(worse);
         }
     }
-    Ok(answer(if has_failed { shrink(runner, all, level, &[], 1)? } else { all }))
+    Ok(answer(if has_failed { shrink(runner, all, level, &[], LEAST_FAULTS)? } else { all }))
 }
 
-/// Stops a copy before each write, until a rival has worked.
+/// Pauses a copy before each write, until a rival has worked.
 fn pauses_until_rival(search: &Search<'_>, most: Duration) -> Result<CaseResults, RunError> {
     let mut runs = search.runs(Named::Pause.name());
     runs.make(sizes::until_rival(&PAUSE, most, &search.baseline))?;
-    Ok(runs.part)
+    Ok(runs.case)
 }
 
 /// Returns a run with the worst of these results, and with as little of a fault as that needs.
@@ -336,7 +341,7 @@ pub fn smallest(
     let guesses =
         all.into_iter().take(MOST_SUSPECTS).flat_map(|it| alone(it, &search.first.log.plan));
     let mut run = match worst.has_failed {
-        true => shrink(search.runner, run, worst.level(), &Vec::from_iter(guesses), 1)?,
+        true => shrink(search.runner, run, worst.level(), &Vec::from_iter(guesses), LEAST_FAULTS)?,
         false => run,
     };
     if worst.has_failed && run.log.plan.stock > search.first.log.plan.stock {

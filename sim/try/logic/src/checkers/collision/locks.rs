@@ -71,8 +71,10 @@ pub fn lock_of<'h>(update: &Update<'_>, other: &Update<'_>, all: &'h [Held]) -> 
         let commit = update.commit.sent;
         all.iter().filter(move |it| it.copy == copy && it.from <= commit && it.until >= read)
     };
-    during(*update)
-        .min_by_key(|own| (!during(*other).any(|it| it.name == own.name), own.is_of_rows))
+    during(*update).min_by_key(|own| {
+        let is_held_by_both = during(*other).any(|it| it.name == own.name);
+        (!is_held_by_both, own.is_of_rows)
+    })
 }
 
 /// Returns a later hold of the same lock, in which the write lies.
@@ -145,13 +147,17 @@ fn lacks_row(exchange: &Exchange) -> bool {
 
 /// Whether the jobs with these requests may have a lock that [`locks`] does not find.
 pub fn may_have_unseen_lock(jobs: &[&Exchange], log: &Log) -> bool {
-    let is_claim = |it: &&Exchange| {
-        let request = &it.request;
+    let is_claim = |exchange: &&Exchange| {
+        let request = &exchange.request;
+        let is_opaque_sql = || request.statement.is_sql() && request.is_opaque();
+        let inserts_key =
+            || !request.statement.is_sql() && request.accesses.iter().any(|it| it.is_insert);
         matches!(request.statement.purpose, Purpose::Lock | Purpose::Release | Purpose::Renewal)
-            || request.statement.is_sql() && request.is_opaque()
-            || !request.statement.is_sql() && request.accesses.iter().any(|it| it.is_insert)
-            || it.locks_rows()
+            || is_opaque_sql()
+            || inserts_key()
+            || exchange.locks_rows()
     };
+    // A refused write may be a claim.
     let is_refused = |write: &Exchange| {
         let can_refuse = write.request.statement.is_sql() || write.is_idle_script;
         can_refuse && write.request.may_write() && write.has_succeeded() && !write.has_written()

@@ -8,7 +8,7 @@ use std::ptr;
 use std::time::Duration;
 
 use fencepost_faults::{Action, Fault, FaultKind};
-use fencepost_protocols::Ttl;
+use fencepost_protocols::{Access, Ttl};
 use fencepost_search::table::{EVERYDAY, SERVER_DOWN, SIGTERM};
 
 use super::locks::{Held, asked, lock_of, may_have_unseen_lock, second_hold};
@@ -64,8 +64,9 @@ pub fn blame<'l>(pair: Pair<'l>, all: &[Held], log: &'l Log) -> Option<Blame<'l>
         // lock.
         (one, _) => {
             let bare = if one.is_none() { first } else { second };
+            let has_load = !log.traffic.calls.is_empty();
             let is_certain = log.observations.lines.has_any
-                || !log.traffic.calls.is_empty() && !may_have_unseen_lock(&case.job(bare), log);
+                || has_load && !may_have_unseen_lock(&case.job(bare), log);
             return case
                 .after_release(bare)
                 .or_else(|| is_certain.then(|| plain(mistake::NO_LOCK, bare)));
@@ -94,7 +95,9 @@ fn blame_under_same_lock<'l>(
         let has_old_snapshot = next.snapshot.is_some_and(|it| it.sent < taken.from);
         return has_old_snapshot.then(|| plain(mistake::OLD_SNAPSHOT, next));
     }
-    if held.is_released && held.until <= holder.commit.sent && held.until <= taken.from {
+    let is_released_early =
+        held.is_released && held.until <= holder.commit.sent && held.until <= taken.from;
+    if is_released_early {
         return Some(plain(mistake::EARLY_RELEASE, holder));
     }
     if let Some(found) = [next, holder].into_iter().find_map(|it| case.without_majority(it)) {
@@ -148,7 +151,8 @@ impl<'l> Case<'l> {
         has_ended.then(|| Blame { cause: mistake::AUTOCOMMIT, update, shown: vec![take] })
     }
 
-    /// Finds a job that has released each of its locks before its read, as a retry outside of them has.
+    /// Finds a job that has released each of its locks before its read.
+    /// A retry outside of the locks does that.
     fn after_release(&self, update: Update<'l>) -> Option<Blame<'l>> {
         let job = self.job(update);
         let last = |role| job.iter().copied().rfind(|it| self.roles.of(&it.request) == role);
@@ -173,10 +177,11 @@ impl<'l> Case<'l> {
         };
         // The last request for each lock to each server.
         let mut last = BTreeMap::<_, BTreeMap<_, _>>::new();
-        let mut next = None;
+        let mut next_ask_at = None;
         for (lock, ask) in self.job(update).into_iter().rev().filter_map(|it| Some((name(it)?, it)))
         {
-            let is_before_rest = next.replace(ask.sent).is_some_and(|next| done(ask) + SOON < next);
+            let is_before_rest =
+                next_ask_at.replace(ask.sent).is_some_and(|next| done(ask) + SOON < next);
             if is_before_rest && !last.contains_key(&lock) {
                 break;
             }
@@ -185,10 +190,10 @@ impl<'l> Case<'l> {
         let has_failed = |it: &&Exchange| it.reply.is_none() || !it.is_granted();
         // The lock may have moved to another master, so the last server has to refuse as well as
         // most.
-        let lost = last
+        let refused_by_majority = last
             .values()
             .filter(|asks| 2 * asks.values().copied().filter(has_failed).count() > asks.len());
-        let ask = lost
+        let ask = refused_by_majority
             .filter_map(|asks| asks.values().copied().max_by_key(|it| it.sent))
             .find(has_failed)?;
         // A waiter can also get its lock from a message of the server.
@@ -251,18 +256,20 @@ impl<'l> Case<'l> {
     /// Returns the job's read of the lock before the last write with which it has asked for it.
     fn look_before_take(&self, update: Update<'l>, held: &Held) -> Option<&'l Exchange> {
         let job = self.job(update);
+        // If the copies print `fencepost: acquired`, a hold on a real server is named "the lock".
+        // `asked` returns the key or the row instead, so any name counts then.
+        let may_be_held = |name: String| name == held.name || self.log.observations.lines.has_any;
         let takes = |it: &Exchange| {
-            it.request.may_write()
-                && asked(it, Role::Take, &self.roles)
-                    .is_some_and(|it| it == held.name || self.log.observations.lines.has_any)
+            it.request.may_write() && asked(it, Role::Take, &self.roles).is_some_and(may_be_held)
         };
         let (take, earlier) = job[..=job.iter().rposition(|it| takes(it))?].split_last()?;
-        let place = &take.request.accesses.first()?.place;
+        let lock_place = &take.request.accesses.first()?.place;
+        let reads_lock = |access: &Access| !access.is_write && access.place == *lock_place;
         earlier
             .iter()
             .rev()
             .take_while(|it| !takes(it))
-            .find(|it| it.request.accesses.iter().any(|it| !it.is_write && it.place == *place))
+            .find(|it| it.request.accesses.iter().any(reads_lock))
             .copied()
     }
 
@@ -276,6 +283,7 @@ impl<'l> Case<'l> {
             let has_no_ttl = write.request.accesses.iter().all(|it| it.ttl.is_none());
             let is_by_force =
                 is_for(write, Role::Renewal) && has_no_ttl && taken.from <= done(write) + SOON;
+            // Redis answers 0 if it has deleted no key.
             let is_release = is_for(write, Role::Release)
                 && write.reply.as_ref().is_some_and(|it| it.rows != [["0"]]);
             (held.from..=taken.from).contains(&done(write))
@@ -311,13 +319,10 @@ impl<'l> Case<'l> {
             Some(Ttl::After(ttl)) => Some(ttl),
             _ => None,
         };
-        // A step of the server's clock shortens a lease.
+        // A step of the server's clock shortens a lease, so half of the lease is enough here.
         let may_have_ended = lease.is_none_or(|it| lasted + EVERYDAY >= it / 2);
-        let is_expired = log
-            .lock
-            .last
-            .lease()
-            .map_or(has_lease && lasted > SOON && may_have_ended, |it| lasted >= it / 2);
+        let seems_expired = has_lease && lasted > SOON && may_have_ended;
+        let is_expired = log.lock.last.lease().map_or(seems_expired, |it| lasted >= it / 2);
         let begun =
             log.run.faults.iter().filter(|it| it.began_at.is_some_and(|at| at <= taken.from));
         let faults = Vec::from_iter(begun.filter(|it| !log.is_hold_back(it)).map(|it| &it.fault));
@@ -344,7 +349,7 @@ impl<'l> Case<'l> {
             return log.lock.last.has_tokens && !log.observations.shop.has_token_on_order;
         }
         let is_token = |name: &str| TOKENS.iter().any(|it| name.to_lowercase().contains(it));
-        let counts_up = |access: &fencepost_protocols::Access| {
+        let counts_up = |access: &Access| {
             let mut computed = access.columns.iter().filter(|(_, value)| value.is_none());
             let is_update = access.is_write && !access.is_insert;
             is_update && computed.any(|(name, _)| is_token(name) || is_token(&access.place))

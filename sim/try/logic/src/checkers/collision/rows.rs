@@ -18,7 +18,11 @@ use crate::time::{TICK, size_in_words};
 /// A longer statement is shown without its other columns.
 const LONG: usize = 40;
 
-/// A story shows so many faults of each copy, and so many writes of half an order.
+/// A longer read is shortened even if the story has no column to show.
+const VERY_LONG: usize = 2 * LONG;
+
+/// A story shows so many writes of half an order, and so many requests of each copy after the
+/// death of a server.
 pub const MOST_SHOWN: usize = 2;
 
 /// A story shows so many requests of a job.
@@ -97,6 +101,7 @@ impl Collision {
 /// instant.
 pub fn ran_at(exchange: &Exchange) -> SimTime {
     let done_at = done(exchange);
+    // A request and its answer take one tick without a wait.
     let has_waited = done_at > exchange.sent + 2 * TICK;
     if has_waited { done_at + Duration::from_nanos(1) } else { done_at }
 }
@@ -180,7 +185,7 @@ fn filter(access: &Access) -> String {
 
 pub fn short_read(read: &Exchange, column: Option<&str>) -> String {
     let request = &read.request;
-    let is_long = request.text.len() > if column.is_some() { LONG } else { 2 * LONG };
+    let is_long = request.text.len() > if column.is_some() { LONG } else { VERY_LONG };
     match request.accesses.first().filter(|_| request.statement.is_sql() && is_long) {
         Some(access) => {
             let mut tables = Vec::from_iter(request.accesses.iter().map(|it| it.place.as_str()));
@@ -221,20 +226,21 @@ const MOST_FAULTS: usize = 3;
 
 /// Returns the faults that have hit a copy within a time.
 pub fn faults(copy: usize, [from, until]: [SimTime; 2], settings: &Settings, log: &Log) -> Events {
-    let own = log.run.faults.iter().filter(|it| !log.is_hold_back(it)).filter_map(|made| {
-        let at = made.began_at?;
-        let length = made.fault.length.unwrap_or_default();
-        let is_own = made.fault.action.nodes().first() == Some(&settings.copies[copy].as_str());
+    let own = log.run.faults.iter().filter(|it| !log.is_hold_back(it)).filter_map(|record| {
+        let at = record.began_at?;
+        let length = record.fault.length.unwrap_or_default();
+        let is_own = record.fault.action.nodes().first() == Some(&settings.copies[copy].as_str());
         let time = size_in_words(length);
-        let words = match made.fault.action {
+        let words = match record.fault.action {
             Action::Pause { .. } => format!("(paused for {time})"),
             Action::HoldMessage { .. } => format!("(its next request is late by {time})"),
             Action::Partition(_) => format!("(cut off for {time})"),
             Action::Crash { .. } | Action::PowerLoss { .. } => "(crashed)".to_owned(),
             Action::DropConnection { .. } => "(its connections are reset)".to_owned(),
-            _ => format!("({})", fencepost_faults::in_words(made.fault.kind())),
+            _ => format!("({})", fencepost_faults::in_words(record.fault.kind())),
         };
-        (is_own && at <= until && at + length >= from).then_some((at, words))
+        let overlaps = || at <= until && at + length >= from;
+        (is_own && overlaps()).then_some((at, words))
     });
     // The crash after SIGTERM only starts the new copy.
     match last_fault(log).filter(|it| it.row == SIGTERM && it.copy == copy && it.began <= until) {
@@ -257,12 +263,16 @@ pub fn killed_at(log: &Log) -> Option<SimTime> {
 }
 
 /// The events of one instant are in the order of the sides, except at the instant `swapped`.
+/// The first side comes last there.
 pub fn rows(sides: &[Events], swapped: Option<SimTime>) -> Vec<Row> {
     let all = sides
         .iter()
         .enumerate()
         .flat_map(|(side, events)| events.iter().map(move |(at, text)| (*at, side, text)));
     let mut all = Vec::from_iter(all);
-    all.sort_by_key(|(at, side, _)| (*at, Some(*at) == swapped && *side == 0));
+    all.sort_by_key(|(at, side, _)| {
+        let comes_last = Some(*at) == swapped && *side == 0;
+        (*at, comes_last)
+    });
     all.into_iter().map(|(_, side, text)| Row { side, text: text.clone() }).collect()
 }

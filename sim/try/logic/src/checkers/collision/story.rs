@@ -25,11 +25,12 @@ impl Collision {
         // The later read is the one that should have seen the other write.
         let mut sides = [pair.first, pair.second];
         sides.sort_by_key(|it| (!it.is_blind(), done(it.read)));
-        let blamed = found.as_ref().map_or(sides[1], |it| it.update);
-        let other = if blamed.copy() == sides[0].copy() { sides[1] } else { sides[0] };
+        let [earlier, later] = sides;
+        let blamed = found.as_ref().map_or(later, |it| it.update);
+        let other = if blamed.copy() == earlier.copy() { later } else { earlier };
         let [reader, writer] = match cause.map(|it| it.mistake) {
             Some(Mistake::ReadBeforeLock | Mistake::OldSnapshot) => [blamed, other],
-            _ => [sides[1], sides[0]],
+            _ => [later, earlier],
         };
         let events = [writer, reader].map(|update| {
             let copy = update.copy();
@@ -93,9 +94,10 @@ impl Collision {
             let later =
                 log.traffic.exchanges.iter().filter(|it| it.copy == copy && it.sent >= from);
             let own = later.filter(|it| is_write(it) || is_commit(it));
-            let row = |it: &Exchange| {
-                let is_idle = it.request.accesses.iter().any(|it| it.is_write) && !it.has_written();
-                (done(it), it.request.text.clone() + if is_idle { " → no row" } else { "" })
+            let row = |exchange: &Exchange| {
+                let has_write = exchange.request.accesses.iter().any(|it| it.is_write);
+                let mark = if has_write && !exchange.has_written() { " → no row" } else { "" };
+                (done(exchange), exchange.request.text.clone() + mark)
             };
             own.map(row).take(MOST_WRITES).collect()
         };
@@ -217,11 +219,10 @@ fn shown_column<'l>(update: Update<'l>, log: &Log) -> Option<&'l str> {
         .iter()
         .map(|(name, _)| name.as_str())
         .filter(|name| differs(update, name));
-    changed.min_by_key(|it| {
-        (
-            !log.host.verify_words.contains(*it),
-            value(update.read, it).is_some_and(|it| it == "NULL"),
-        )
+    changed.min_by_key(|column| {
+        let is_verified = log.host.verify_words.contains(*column);
+        let was_null = value(update.read, column).is_some_and(|it| it == "NULL");
+        (!is_verified, was_null)
     })
 }
 

@@ -32,7 +32,7 @@ struct Left<'l> {
     release: Option<&'l Exchange>,
     /// The last renewal, if it is in the second half of the wait.
     renewal: Option<&'l Exchange>,
-    /// The holder's last request for anything else, if that has no answer.
+    /// The holder's first request for anything else that has no answer.
     unanswered: Option<&'l Exchange>,
     waited: Duration,
 }
@@ -50,19 +50,16 @@ impl Collision {
             [Some(*take), left.unanswered, left.release].into_iter().flatten().map(event),
         );
         own.extend(faults(take.copy, [take.sent, until], settings, log));
+        // This time only sorts the rows.
+        let after_all_rows = until.max(done(refused)) + Duration::from_secs(1);
         let mut other = vec![
             event(refused),
-            (
-                until.max(done(refused)) + Duration::from_secs(1),
-                format!("(no lock for {})", size_in_words(left.waited)),
-            ),
+            (after_all_rows, format!("(no lock for {})", size_in_words(left.waited))),
         ];
         if let Some(renewal) = left.renewal {
-            let side = if renewal.copy == take.copy && cause != Some(mistake::RENEWED_BY_RIVALS) {
-                &mut own
-            } else {
-                &mut other
-            };
+            let is_by_holder =
+                renewal.copy == take.copy && cause != Some(mistake::RENEWED_BY_RIVALS);
+            let side = if is_by_holder { &mut own } else { &mut other };
             side.push((
                 done(renewal).min(refused.sent),
                 "(renews the lock again and again)".to_owned(),
@@ -195,6 +192,7 @@ impl<'l> Left<'l> {
         let all = Vec::from_iter(log.traffic.exchanges.iter().filter(|it| it.sent <= until));
         let Wait { take, refused, waited } = longest_wait(&all, until, &roles, log)?;
         // A short wait is the usual work of a lock.
+        // So the wait has to last for more than half of the time since the last fault.
         let since = last_fault(log).map(|it| it.began).filter(|it| *it < until);
         if since.is_some_and(|since| 2 * waited <= until.saturating_since(since)) {
             return None;
@@ -250,14 +248,15 @@ impl<'l> Left<'l> {
     /// Whether a reset has broken the lock's connection while it was idle. A release then fails
     /// inside the client, and no server sees it.
     fn may_have_hidden_release(&self, log: &Log) -> bool {
-        let is_reset = log.run.faults.iter().any(|it| {
+        let is_reset_after_grant = log.run.faults.iter().any(|it| {
             let action = &it.fault.action;
             let hits_server = action.nodes().contains(&self.take.server.as_str());
             matches!(action, Action::DropConnection(_))
                 && hits_server
                 && it.began_at > self.take.done
         });
-        is_reset && self.unanswered.is_some_and(|it| it.connection != self.take.connection)
+        is_reset_after_grant
+            && self.unanswered.is_some_and(|it| it.connection != self.take.connection)
     }
 
     /// Whether the program sets the expiry in a second request, as with `SETNX` and `EXPIRE`.
@@ -268,8 +267,9 @@ impl<'l> Left<'l> {
         let mut renewals = of_lock.filter(|it| roles.of(it) == Role::Renewal);
         // The stuck item may never get that far in this run.
         let kinds = log.plan.rounds().map_or(&[][..], |it| &it.workload.kinds);
-        let is_second_step = |it: &[JobStep]| {
-            it[0].id.shape == take.shape() && it[1].id.request.to_lowercase().contains("expire")
+        let is_second_step = |pair: &[JobStep]| {
+            let [first, second] = pair else { return false };
+            first.id.shape == take.shape() && second.id.request.to_lowercase().contains("expire")
         };
         renewals.any(|renewal| renewal.accesses.iter().any(|it| it.ttl.is_some()))
             || kinds.iter().any(|it| it.steps.windows(2).any(is_second_step))

@@ -18,13 +18,19 @@ use crate::settings::Settings;
 /// Whether the job of a round has committed some of its writes, and fewer or more than usual.
 pub fn is_uneven(played: &Played, log: &Log) -> bool {
     let is_half = halves(played, log)
-        .is_some_and(|(done, _)| done.iter().any(|it| log.roles().of(&it.request) == Role::Write));
+        .is_some_and(|job| job.done.iter().any(|it| log.roles().of(&it.request) == Role::Write));
     is_half || repeated(played.copy, played.began, log).is_some()
+}
+
+/// The writes of a job that has done only a part of its work.
+struct Halves<'l> {
+    done: Vec<&'l Exchange>,
+    missing: Vec<&'l Exchange>,
 }
 
 /// Returns the writes that the job of a round has committed, and those that a whole job has
 /// besides.
-fn halves<'l>(played: &Played, log: &'l Log) -> Option<(Vec<&'l Exchange>, Vec<&'l Exchange>)> {
+fn halves<'l>(played: &Played, log: &'l Log) -> Option<Halves<'l>> {
     let jobs = &log.rounds.jobs;
     let roles = log.roles();
     let writes = |job: &Job| {
@@ -47,16 +53,16 @@ fn halves<'l>(played: &Played, log: &'l Log) -> Option<(Vec<&'l Exchange>, Vec<&
             missing.remove(place);
         }
     }
-    (!done.is_empty() && !missing.is_empty()).then_some((done, missing))
+    (!done.is_empty() && !missing.is_empty()).then_some(Halves { done, missing })
 }
 
 /// Returns a write and its commit at a fault, and the same two again.
-/// The copy has read nothing in between that showed the first.
+/// The same job has sent the second write, on another connection.
 fn repeated(copy: usize, fault: SimTime, log: &Log) -> Option<[&Exchange; 4]> {
     let mut own = commits(log);
     own.retain(|(write, commit)| write.copy == copy && done(commit) >= fault);
     let (first, commit) = *own.iter().find(|(_, commit)| commit.sent <= fault + AT_ONCE)?;
-    let (again, next) = *own.iter().find(|(write, _)| {
+    let (again, second_commit) = *own.iter().find(|(write, _)| {
         write.sent > commit.sent && write.request.statement == first.request.statement
     })?;
     let roles = log.roles();
@@ -71,11 +77,11 @@ fn repeated(copy: usize, fault: SimTime, log: &Log) -> Option<[&Exchange; 4]> {
     let mut calls = log.traffic.calls.iter().filter(|it| it.copy == copy);
     let has_new_call = calls.any(|it| commit.sent < it.at && it.at <= again.sent);
     let is_same_job = !between.any(is_for_lock) && !has_new_call;
+    let has_load = !log.traffic.calls.is_empty();
+    let is_soon_after_fault = || again.sent <= fault + 10 * AT_ONCE;
     let is_retry = again.connection != first.connection
-        && (again.request.text == first.request.text
-            || !log.traffic.calls.is_empty()
-            || again.sent <= fault + 10 * AT_ONCE);
-    (is_same_job && is_retry).then_some([first, commit, again, next])
+        && (again.request.text == first.request.text || has_load || is_soon_after_fault());
+    (is_same_job && is_retry).then_some([first, commit, again, second_commit])
 }
 
 /// Whether two jobs of one tick of a schedule have worked one after the other, each with a lock.
@@ -83,6 +89,7 @@ fn has_repeated_tick(one: &Job, other: &Job, log: &Log) -> bool {
     let Some(workload) = log.plan.rounds().map(|it| &it.workload) else { return false };
     let fleet = &workload.fleets[workload.fleet_of(one.copy)];
     let is_before = |first: &Job, next: &Job| {
+        // The next job is nearer to this tick than to the following one.
         let is_same_tick = next.began < first.began + fleet.period / 2;
         let mut requests = next.exchanges.iter().map(|it| &log.traffic.exchanges[*it]);
         let take = requests.rfind(|it| workload.roles.of(&it.request) == Role::Take);
@@ -94,6 +101,7 @@ fn has_repeated_tick(one: &Job, other: &Job, log: &Log) -> bool {
 
 impl Collision {
     pub fn of_repeated_write(settings: &Settings, log: &Log) -> Option<Self> {
+        // Only a copy that survives its fault can send a write again.
         let hit = last_fault(log).filter(|it| {
             it.row.then.is_empty() && !matches!(it.row.act, Act::Kill | Act::PowerLoss)
         })?;
@@ -123,7 +131,8 @@ impl Collision {
             done(it) >= since && has_changed_nothing(it) && roles.of(&it.request) == Role::Write
         };
         log.traffic.exchanges.iter().filter(is_refused).find_map(|refused| {
-            let place = |it: &Exchange| it.request.accesses.first().map(|it| it.place.clone());
+            let place =
+                |write: &Exchange| write.request.accesses.first().map(|it| it.place.clone());
             let next = log
                 .traffic
                 .exchanges
@@ -159,7 +168,7 @@ impl Collision {
 
     /// Returns the job of a round, if its fault has cut it off between two commits.
     pub fn of_half_job(played: &Played, settings: &Settings, log: &Log) -> Option<Self> {
-        let (done, missing) = halves(played, log)?;
+        let Halves { done, missing } = halves(played, log)?;
         let mut events: Events =
             done.iter().rev().take(MOST_SHOWN).rev().map(|it| event(it)).collect();
         events.extend(faults(played.copy, [played.began; 2], settings, log));
@@ -197,6 +206,7 @@ impl Collision {
                 .rivals(jobs, has_other_item, played.ended)
                 .min_by_key(|rival| (!has_worked_meanwhile(rival), rival.work.is_none()))
         };
+        // A rival on the same item comes before one on another item.
         let rival = likeliest_rival(false).or_else(|| likeliest_rival(true));
         let job = &jobs.all[played.job?];
         let own = of_job(job, settings, log)?;
@@ -221,20 +231,18 @@ impl Collision {
     /// has cut it off there.
     pub fn of_half_order(settings: &Settings, log: &Log) -> Option<Self> {
         let baseline = &log.plan.series()?.baseline;
-        let [made] = &log.made[..] else { return None };
-        let step = &log.steps[made.step];
-        let begins = made.began + made.attempt.moment.delay;
+        let [record] = &log.made[..] else { return None };
+        let step = &log.steps[record.step];
+        let begins = record.began + record.attempt.moment.delay;
         let all = commits(log);
         let mut order =
             baseline.writes.as_ref().map_or_else(|| usual_writes(&all), Writes::statements);
         // The commands of a lock are no part of an order.
         let keys = log.lock_keys();
-        let of_lock = log
-            .traffic
-            .exchanges
-            .iter()
-            .map(|it| &it.request)
-            .filter(|it| it.accesses.first().is_some_and(|it| keys.contains(&*it.place)));
+        let of_lock =
+            log.traffic.exchanges.iter().map(|it| &it.request).filter(|request| {
+                request.accesses.first().is_some_and(|it| keys.contains(&*it.place))
+            });
         of_lock.for_each(|lock| order.retain(|it| **it != lock.statement));
         let own = all.iter().filter(|(write, _)| {
             write.copy == step.copy && order.contains(&&write.request.statement)
@@ -257,7 +265,7 @@ impl Collision {
             .take(MOST_SHOWN)
             .map(|(write, _)| (write.sent, write.request.text.clone()))
             .collect();
-        events.extend(faults(step.copy, [made.began, begins], settings, log));
+        events.extend(faults(step.copy, [record.began, begins], settings, log));
         let missing = order.iter().find(|it| is_missing(it))?;
         Some(Self {
             summary: format!(

@@ -41,6 +41,10 @@ impl Update<'_> {
         std::ptr::eq(self.read, self.write)
     }
 
+    fn reads_several_places(&self) -> bool {
+        self.read.request.accesses.len() > 1
+    }
+
     fn has_same_read(&self, other: &Self) -> bool {
         let seen = |it: &Self| {
             Some((&it.read.request.text, &it.read.request.secrets, &it.read.reply.as_ref()?.rows))
@@ -55,7 +59,7 @@ impl Update<'_> {
         let other = earlier.access;
         let are_updates = !own.is_insert && !other.is_insert;
         let is_same_row = are_updates && own.filter == other.filter && share_column(own, other);
-        let rests_on_read = self.overwrites() || self.read.request.accesses.len() > 1;
+        let rests_on_read = self.overwrites() || self.reads_several_places();
         let Some(reply) = &self.read.reply else { return false };
         // Of two requests of one instant, only the values tell which came first.
         let mut written = other.columns.iter().filter_map(|(_, value)| value.as_ref()).peekable();
@@ -72,7 +76,7 @@ impl Update<'_> {
         let is_number_from_read = |(column, written): &(String, Option<String>)| {
             let read = value(self.read, column);
             read.zip(written.as_ref())
-                .is_some_and(|(read, it)| read != it && it.parse::<i64>().is_ok())
+                .is_some_and(|(old, new)| old != new && new.parse::<i64>().is_ok())
         };
         let columns = &self.access.columns;
         let has_all_values = columns.iter().all(|(_, value)| value.is_some());
@@ -86,6 +90,7 @@ pub fn value<'e>(read: &'e Exchange, column: &str) -> Option<&'e String> {
     reply.rows.first()?.get(reply.columns.iter().position(|it| it.eq_ignore_ascii_case(column))?)
 }
 
+/// Returns when a request was done, or else when it was sent.
 pub fn done(exchange: &Exchange) -> SimTime {
     exchange.done.unwrap_or(exchange.sent)
 }
@@ -119,7 +124,8 @@ impl Pair<'_> {
         let is_whole = |it: &Access| it.is_insert || it.columns.is_empty();
         // A write of other columns has undone nothing.
         let has_same_target = is_whole(first) || is_whole(second) || share_column(first, second);
-        match (self.second.overwrites() && has_same_target, second.is_insert) {
+        let overwrites_first = self.second.overwrites() && has_same_target;
+        match (overwrites_first, second.is_insert) {
             _ if self.first.is_blind() => 3,
             (true, _) => 0,
             (_, true) => 1,
@@ -137,6 +143,7 @@ pub fn commits(log: &Log) -> Vec<(&Exchange, &Exchange)> {
         .collect()
 }
 
+/// Returns the same as [`commits`], with the index of each write among the exchanges.
 fn committed(log: &Log) -> Vec<(usize, &Exchange)> {
     let mut all = log.traffic.committed();
     let keys = log.lock_keys();
@@ -162,7 +169,8 @@ fn with_refused<'l>(writes: Vec<(usize, &'l Exchange)>, log: &Log) -> Vec<(usize
     for batch in writes.chunk_by(|(_, one), (_, next)| std::ptr::eq(*one, *next)) {
         all.extend(batch);
         let (_, commit) = batch[0];
-        if commit.request.statement.is_sql() || commit.request.control.is_none() {
+        let ends_multi = !commit.request.statement.is_sql() && commit.request.control.is_some();
+        if !ends_multi {
             continue;
         }
         let from = exchanges.partition_point(|it| it.sent < commit.sent);
@@ -215,6 +223,7 @@ fn missed_by<'l>(second: &Update<'l>, earlier: &[Update<'l>]) -> Option<Update<'
 }
 
 /// Returns the reads on which a write may rest: the last one of each statement.
+/// Without such a read, it returns a blind update for each change that is no insert.
 fn updates<'l>(
     log: &'l Log,
     keys: &BTreeSet<&str>,
@@ -256,7 +265,7 @@ fn updates<'l>(
     }
     // A new row changes a read of its own table for sure, and a join only if the other table has a
     // partner.
-    all.sort_by_key(|it| it.access.is_insert && it.read.request.accesses.len() > 1);
+    all.sort_by_key(|it| it.access.is_insert && it.reads_several_places());
     all
 }
 
@@ -271,7 +280,7 @@ fn earlier_of_copy(place: usize, log: &Log) -> impl Iterator<Item = (usize, &Exc
 fn snapshot_before(read_place: usize, log: &Log) -> Option<&Exchange> {
     let read = &log.traffic.exchanges[read_place];
     let is_in_transaction =
-        |it: &Exchange| it.reply.as_ref().is_some_and(|it| it.is_in_transaction);
+        |it: &Exchange| it.reply.as_ref().is_some_and(|reply| reply.is_in_transaction);
     if !is_in_transaction(read) || !takes_snapshot(read) {
         return None;
     }
@@ -299,16 +308,19 @@ fn takes_snapshot(exchange: &Exchange) -> bool {
 }
 
 fn is_changed_by(read: &Access, write: &Access) -> bool {
-    let is_any =
+    let has_all_columns =
         |it: &Access| it.columns.is_empty() || it.columns.iter().any(|(name, _)| name == "*");
     !read.is_write
         && read.place == write.place
         && may_be_same_rows(read, write)
-        && (write.is_insert || is_any(read) || is_any(write) || share_column(write, read))
+        && (write.is_insert
+            || has_all_columns(read)
+            || has_all_columns(write)
+            || share_column(write, read))
 }
 
 fn share_column(one: &Access, other: &Access) -> bool {
-    one.columns.iter().any(|(name, _)| other.columns.iter().any(|(other, _)| other == name))
+    one.columns.iter().any(|(name, _)| other.columns.iter().any(|(it, _)| it == name))
 }
 
 fn may_be_same_rows(one: &Access, other: &Access) -> bool {

@@ -68,8 +68,8 @@ impl Current {
         let copy = self.pair.victim?;
         // The line-up may have used the other half of the rival's wait.
         let steps = &kind.steps[..=kind.place_of(&round.step)?];
-        let late = steps.iter().position(|it| it.offset > turn.longest_hold(round) / 2)?;
-        let early = steps[..late].last()?;
+        let first_late = steps.iter().position(|it| it.offset > turn.longest_hold(round) / 2)?;
+        let early = steps[..first_late].last()?;
         let job = turn.jobs().open_job(copy)?;
         let begins_next = turn.next.iter().any(|it| it.unsent.copy == copy && it.begins_job);
         let is_at_work =

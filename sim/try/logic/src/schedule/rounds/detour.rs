@@ -53,7 +53,8 @@ impl Detour {
         let Some(&rival) = rivals.first().filter(|_| waits && may_ask && !self.has_asked) else {
             return;
         };
-        match turn.supply(rival, played, false) {
+        let may_repeat = false;
+        match turn.supply(rival, played, may_repeat) {
             Supply::Ready(command) => {
                 self.has_asked = true;
                 turn.send(command);
@@ -69,11 +70,14 @@ impl Detour {
         let is_stray = |next: &Next<'_>, job: &Job| {
             let changes_lock =
                 matches!(roles.of(&next.unsent.request), Role::Release | Role::Renewal);
-            changes_lock && next.step.nth == 0 && job.is_refused && job.locks == 0
+            let is_first_of_shape = next.step.nth == 0;
+            changes_lock && is_first_of_shape && job.is_refused && job.locks == 0
         };
         self.turn(round, &is_stray, played, turn);
     }
 
+    /// Holds the job on the error path until a rival is in the middle of its work. It then holds
+    /// that rival until the job is there too.
     /// Returns whether the job on the error path still waits for its rival.
     fn turn(
         &mut self,
@@ -94,16 +98,15 @@ impl Detour {
         }
         let Some(Stray { copy, request }) = self.stray else { return false };
         let middle = turn.kind(round).middle().id.shape;
-        let in_middle = |is_own: bool| {
-            find(&|it, _| it.step.shape == middle && (it.unsent.copy == copy) == is_own)
-        };
+        let rival_in_middle = || find(&|it, _| it.step.shape == middle && it.unsent.copy != copy);
+        let stray_in_middle = || find(&|it, _| it.step.shape == middle && it.unsent.copy == copy);
         if self.rival.is_none()
-            && let Some(rival) = in_middle(false)
+            && let Some(rival) = rival_in_middle()
         {
             debug!(at = %turn.now, copy = copy + 1, "a job on an error path meets its rival");
             self.rival = Some(rival.id);
         }
-        let have_both_read = self.rival.is_some() && in_middle(true).is_some();
+        let have_both_read = self.rival.is_some() && stray_in_middle().is_some();
         let held = turn.view.unsent.iter().find(|it| it.id == self.rival.unwrap_or(request));
         let waits =
             !have_both_read && held.is_some_and(|it| turn.hold_copy(it, turn.plan.longest_stop));

@@ -72,6 +72,7 @@ pub struct Hit {
 
 pub struct Faults {
     hit: Hit,
+    /// The effects that are not over, each with its longest time.
     effects: VecDeque<(Effect, Duration)>,
     /// When the first of the effects began, and the fault that ends with it.
     since: Option<SimTime>,
@@ -135,6 +136,7 @@ impl Faults {
             || turn.is_past(played.began + turn.plan.longest_stop)
     }
 
+    /// Begins and ends the effects in their order, and notes their times in `played`.
     /// Returns whether the faults are over, and the job has had the time to end.
     pub fn turn(
         &mut self,
@@ -154,6 +156,7 @@ impl Faults {
         }
         while let Some(&(effect, length)) = self.effects.front() {
             if self.since.is_none() {
+                // The log counts the copies from 1.
                 let copy = self.hit.copy + 1;
                 debug!(at = %turn.now, copy, ?effect, ?length, "a fault begins");
                 self.begin(effect, length, round, turn);
@@ -163,7 +166,8 @@ impl Faults {
                 self.ask_again(since + length, round, pair, played, turn);
                 return false;
             }
-            if since == played.began && effect != Effect::Rest {
+            let is_first_fault = since == played.began && effect != Effect::Rest;
+            if is_first_fault {
                 played.size = if round.is_delay() || effect == Effect::Cut {
                     turn.now.saturating_since(since).min(round.size)
                 } else {
@@ -234,8 +238,10 @@ impl Faults {
             Effect::Crash => _ = begin(Some(COPY_RESTARTS_AFTER), Action::Crash { node }),
             Effect::LateAndCrash => {
                 begin(Some(length), late(None));
+                // Two instants lead from the moment before a sending to the moment after it.
+                let after_sending = 2 * INSTANT;
                 turn.commands.begin(fault(
-                    2 * INSTANT,
+                    after_sending,
                     Some(COPY_RESTARTS_AFTER),
                     Action::Crash { node },
                 ));
@@ -345,8 +351,10 @@ impl Faults {
             let has_lock = rival.locks > 0 && !rival.is_over;
             !has_asked && has_lock && turn.now <= rival.last + turn.kind(round).length
         };
+        // Rival 0 is the one that is most like the job.
+        let has_other_kind_of_rival = round.rival > 0;
         let is_rival =
-            |job: &Job| played.may_be_on_item(job) || round.rival > 0 && job.call.is_some();
+            |job: &Job| played.may_be_on_item(job) || has_other_kind_of_rival && job.call.is_some();
         since_fault.any(|job| job.copy != self.hit.copy && !is_in_way(job) && is_rival(job))
     }
 
@@ -385,6 +393,7 @@ impl Faults {
         }
         let Some(&rival) = pair.rivals.first() else { return };
         let last_call_at = SimTime::after(end.elapsed().saturating_sub(LAST_CALL));
+        // The waits stop growing at about a quarter of the fault, or of the job if that is longer.
         let longest_wait = turn.kind(round).length.max(round.size) / 4 + EVERYDAY;
         let wait = self.last_ask_at.saturating_since(played.began).max(EVERYDAY).min(longest_wait);
         let due_at =
@@ -396,7 +405,8 @@ impl Faults {
         if !may_ask || !turn.is_past(due_at) {
             return;
         }
-        match turn.supply(rival, played, false) {
+        let may_repeat = false;
+        match turn.supply(rival, played, may_repeat) {
             Supply::Ready(command) => {
                 self.asks += 1;
                 self.last_ask_at = turn.now;
@@ -446,7 +456,8 @@ fn dying_server<'s>(
     workload: &Workload,
 ) -> Option<&'s String> {
     // A program may choose the server of a lock by its item.
-    let is_known = workload.kinds.iter().flat_map(|it| &it.steps).any(|it| it.server == hit_server);
+    let is_known =
+        workload.kinds.iter().flat_map(|kind| &kind.steps).any(|step| step.server == hit_server);
     if !is_known
         && round.step != workload.kinds[round.kind].middle().id
         && let Some(server) = lock_servers.iter().find(|it| it.as_str() == hit_server)

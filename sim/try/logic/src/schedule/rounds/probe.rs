@@ -47,6 +47,7 @@ pub struct Probe {
 }
 
 impl Probe {
+    /// It also notes in `played` which copies it probes, and whether each of them has to work.
     pub fn new(round: &Round, pair: &Pair, played: &mut Played, turn: &Turn<'_>) -> Self {
         let fleet = turn.fleet(round);
         let kind = turn.kind(round);
@@ -54,10 +55,11 @@ impl Probe {
         let copies = pair.victim.iter().chain(&pair.rivals).copied();
         played.probed =
             copies.filter(|it| *it != played.copy || is_back || turn.plan.is_control).collect();
+        let is_item_rare = kind.count_of(&played.item) < 2;
         // Workers may divide the items among them, and the same one may always win a race.
         let has_worked_on_item = |copy: &usize| {
             kind.done.iter().any(|(item, copies)| {
-                (*item == played.item || kind.count_of(&played.item) < 2) && copies.contains(copy)
+                (*item == played.item || is_item_rare) && copies.contains(copy)
             })
         };
         let is_one_enough = fleet.has_leader || fleet.is_scheduled;
@@ -99,7 +101,8 @@ impl Probe {
         let comes_again = !turn.record.played.is_empty()
             && (turn.plan.is_hasty || played.may_lack_work(turn.jobs(), kind, fleet));
         let patience = if comes_again { LEAST_STUCK } else { LONGEST_LEASE + LONGEST_REST };
-        if turn.is_past(healed + patience + 3 * (fleet.period + kind.length)) {
+        let one_turn = fleet.period + kind.length;
+        if turn.is_past(healed + patience + 3 * one_turn) {
             return true;
         }
         self.is_abreast &= self.pending.len() > 1 && !fleet.has_leader;
@@ -115,6 +118,7 @@ impl Probe {
     }
 
     /// Holds workers back, so that those which have not passed go together or one at a time.
+    /// The other ones wait for them.
     fn arrange_workers(
         &mut self,
         round: &Round,
@@ -180,8 +184,12 @@ impl Probe {
             |copy: &usize| !turn.listens(*copy) && turn.view.processes[*copy] != Process::Ended;
         let awaits_load = !later.is_empty() && waited <= turn.fleet(round).period;
         let may_join = self.pending.iter().any(is_starting) || awaits_load;
-        let last_job_began_at =
-            self.pending.iter().filter_map(|it| turn.jobs().open_job(*it)).map(|it| it.began).max();
+        let last_job_began_at = self
+            .pending
+            .iter()
+            .filter_map(|copy| turn.jobs().open_job(*copy))
+            .map(|job| job.began)
+            .max();
         // One job after the other needs fewer requests, since none is refused.
         let is_other_at_work = last_job_began_at
             .is_some_and(|it| !turn.is_past(it + turn.kind(round).length + EVERYDAY));
@@ -225,6 +233,7 @@ impl Probe {
 
 /// Returns the time until a copy gets its next request. It grows with the time since the fault.
 fn rest(round: &Round, played: &Played, turn: &Turn<'_>) -> Duration {
+    // Half of the shortest expiry keeps a lease alive that refused requests renew.
     let longest =
         turn.plan.workload.shortest_ttl.map_or(LONGEST_REST, |it| LONGEST_REST.min(it / 2));
     let shortest = turn.fleet(round).period.min(LEAST_STUCK);

@@ -75,7 +75,7 @@ impl<'t> Turn<'t> {
     }
 
     pub fn listens(&self, copy: usize) -> bool {
-        self.view.proxy.is_none_or(|it| it.listens.get(copy).is_none_or(|it| *it))
+        self.view.proxy.is_none_or(|proxy| proxy.listens.get(copy).is_none_or(|listens| *listens))
     }
 
     fn is_free(&self, copy: usize) -> bool {
@@ -117,6 +117,7 @@ impl<'t> Turn<'t> {
     }
 
     /// Returns the first two requests that suit a round, and their item.
+    /// The victim's comes first. A round without a rival gets the same request twice.
     pub fn find_requests(&self, round: &Round) -> Option<([Slot; 2], Item)> {
         let kind = self.kind(round);
         let copies = self.fleet(round).copies.clone();
@@ -162,7 +163,8 @@ impl<'t> Turn<'t> {
     pub fn pair_of(&self, [victim, rival]: [Slot; 2], item: Item) -> Option<Pair> {
         let requests = Some([self.arrived(victim)?, self.arrived(rival)?]);
         // The probe asks another copy in any case.
-        let other = if victim == rival { usize::from(victim.copy == 0) } else { rival.copy };
+        let first_other_copy = usize::from(victim.copy == 0);
+        let other = if victim == rival { first_other_copy } else { rival.copy };
         Some(Pair { victim: Some(victim.copy), rivals: vec![other], item, requests })
     }
 
@@ -222,6 +224,7 @@ impl<'t> Turn<'t> {
 
     /// Gives the load its answers. It keeps a refusal for the item of a round from these copies:
     /// the proxy can then ask again, and the load still gets one answer for one request.
+    /// It also ends a job that has been silent for too long.
     pub fn return_answers(&mut self, kept: Option<(&Played, &[usize])>) {
         for (place, request) in self.requests().filter(|(_, it)| !it.is_returned) {
             let Some(call) = request.call.map(|it| &self.view.traffic.calls[it]) else { continue };
@@ -247,6 +250,7 @@ impl<'t> Turn<'t> {
     }
 
     /// Says how a copy can get another job on the item of a round.
+    /// `may_repeat` allows a request whose answer the load has got already.
     pub fn supply(&self, copy: usize, played: &Played, may_repeat: bool) -> Supply {
         if !self.is_free(copy) {
             return Supply::Busy;

@@ -39,6 +39,7 @@ pub struct Pair {
     pub rivals: Vec<usize>,
     pub item: Item,
     /// For a service, the places of the two requests among those of the load.
+    /// The victim's comes first.
     pub requests: Option<[usize; 2]>,
 }
 
@@ -108,7 +109,8 @@ impl<'t> Turn<'t> {
         let own = Vec::from_iter(
             self.next.iter().map(|it| it.unsent).filter(|it| copies.contains(&it.copy)),
         );
-        if own.iter().all(|it| it.copy == own[0].copy) {
+        let lacks_second_copy = own.iter().all(|it| it.copy == own[0].copy);
+        if lacks_second_copy {
             own.iter().for_each(|it| _ = self.hold(it, IN_STEP.min(self.plan.longest_stop)));
         } else if self.settings.servers.real.contains(&own[0].server) {
             // A statement takes no virtual time.
@@ -147,9 +149,11 @@ impl<'t> Turn<'t> {
     pub fn suits(&self, round: &Round, item: &Item) -> bool {
         let kind = self.kind(round);
         let left = self.work_left(round.kind, item);
-        // The run without faults may have ended before this item. It then lasts as long as the others.
+        // The run without faults may have ended before this item.
+        // It then lasts as long as the others.
         let may_be_sold_out = || {
             let of_sold_out = kind.sold_out.iter().map(|it| kind.count_of(it)).max();
+            // An item that the jobs never repeat has one piece.
             let pieces = of_sold_out.or((!kind.repeats_items()).then_some(1));
             let done = self.jobs_done_on(round.kind, item);
             let is_alike = |pieces| item.is_some() && kind.count_of(item) <= pieces;

@@ -49,7 +49,9 @@ impl<'t> Turn<'t> {
                 .iter()
                 .all(|it| it.role <= Role::SideWrite && !(it.role == Role::Read && it.is_shared))
         };
-        let start = first.filter(|it| *it > 0).filter(is_fresh).map(|it| &kind.steps[it].id);
+        // `begins_job` finds a worker before step 0, so only a later start needs its step.
+        let start =
+            first.filter(|place| *place > 0).filter(is_fresh).map(|place| &kind.steps[place].id);
         let is_at_start = |next: &&Next<'_>| {
             self.fleet(round).copies.contains(&next.unsent.copy)
                 && start.map_or(next.begins_job, |it| *it == next.step)
@@ -104,12 +106,12 @@ impl<'t> Turn<'t> {
     }
 
     /// Returns two workers that suit a round, once no other one is at work.
-    /// `tries` counts the earlier pairs for it.
+    /// `tries` counts the earlier pairs for it. It holds the suitable workers back meanwhile.
     pub fn line_up(&mut self, round: &Round, tries: usize) -> Option<Pair> {
         let kind = self.kind(round);
         let fleet = self.fleet(round);
         let has_other_item = kind.rivals.get(round.rival).is_some_and(|it| it.has_other_item);
-        let running = Vec::from_iter(self.view.alive().filter(|it| fleet.copies.contains(it)));
+        let alive = Vec::from_iter(self.view.alive().filter(|it| fleet.copies.contains(it)));
         let mut all = self.at_start(round);
         all.retain(|it| self.suits(round, &it.item));
         let fits = |one: &Item, other: &Item| one.is_none() || (one != other) == has_other_item;
@@ -118,17 +120,19 @@ impl<'t> Turn<'t> {
         });
         let mut held = Vec::from_iter(all.iter().map(|it| it.unsent.copy));
         let Some(pair) = pair else {
-            if held.len() == running.len() && !held.is_empty() {
+            if held.len() == alive.len() && !held.is_empty() {
                 held.remove(worker_to_let_go(&all, kind));
             }
             self.hold_workers(round, &held, Duration::MAX);
             return None;
         };
         self.hold_workers(round, &held, Duration::MAX);
-        let others_rest = held.len() == running.len()
+        // The pair uses at most half of its wait here. `Current::long_job` counts on the rest.
+        let others_rest = held.len() == alive.len()
             || self.is_past(pair[1].unsent.since + kind.length.min(self.longest_hold(round) / 2));
+        // The two workers take turns as the victim.
         let AtStart { unsent: victim, item } = pair[tries % 2];
-        let rivals = running.into_iter().filter(|it| *it != victim.copy).collect();
+        let rivals = alive.into_iter().filter(|it| *it != victim.copy).collect();
         others_rest.then(|| Pair {
             victim: Some(victim.copy),
             rivals,
@@ -146,6 +150,7 @@ fn worker_to_let_go(waiting: &[AtStart<'_>], kind: &JobKind) -> usize {
         return last;
     }
     // An item that is used once does not come again, so the worker with the lowest one goes on.
+    // The length comes first, so that item 9 is lower than item 10.
     let rank = |place: &usize| waiting[*place].item.as_ref().map(|name| (name.len(), name.clone()));
     (0..waiting.len()).min_by_key(rank).unwrap_or(last)
 }

@@ -1,8 +1,13 @@
 //! Keeps the rounds that still need a run, in their order.
 //!
-//! A hasty probe gives up after a minute, so it cannot tell a long lease from a stuck lock. Say
-//! that a run plays the rounds A, B and C, and the probe of C gives up. The next run has only C,
-//! with a full probe. If C passes there, the run after that begins with A, B and C again.
+//! Each round ends with a probe, which waits until the copies work on the item again. A hasty probe
+//! gives up after a minute, so it cannot tell a long lease from a stuck lock.
+//!
+//! Say that a run plays the rounds A, B and C, and the probe of C gives up. C is then the suspect.
+//! The next run has only C, with a full probe. If C passes there, the run after that begins with
+//! A, B and C again, since the failure may need all three.
+//!
+//! The backlog does not search through other orders, so it can miss a failure that needs one.
 
 use std::collections::BTreeSet;
 
@@ -32,15 +37,18 @@ impl Backlog {
     pub fn retry_alone(&mut self, places: &BTreeSet<usize>, rounds: &Rounds) {
         let workload = &rounds.workload;
         let is_of_service = |it: &Round| workload.fleets[workload.kinds[it.kind].fleet].is_service;
-        let alone = places.iter().filter_map(|it| rounds.list[*it].alone());
-        self.left.extend(alone.filter(|it| is_of_service(it) && it.rival == 0));
+        let has_first_rival = |round: &Round| round.rival == 0;
+        let alone = places.iter().filter_map(|place| rounds.list[*place].alone());
+        self.left.extend(alone.filter(|it| is_of_service(it) && has_first_rival(it)));
     }
 
     /// Removes the rounds at the places in `done`, and moves a new suspect to the front.
+    /// After the run of a suspect, it puts the rounds of `run_of_suspect` back.
     pub fn advance(&mut self, mut done: BTreeSet<usize>, log: &Log, rounds: &Rounds) {
         let left = &mut self.left;
         let suspect = suspect(log, rounds).filter(|it| done.insert(*it)).map(|it| left[it].clone());
         if self.has_suspect {
+            // The old suspect stays at place 0, so the places in `done` stay valid.
             left.splice(1..1, self.run_of_suspect.drain(..));
         } else if suspect.is_some() {
             self.run_of_suspect =

@@ -91,8 +91,8 @@ impl Reruns<'_> {
     /// `None` if no run has shown the failure without the requests that a probe has added.
     fn smallest(&self) -> Result<Option<Judged>, RunError> {
         let log = &self.failed.log;
-        let is_exact = self.rounds.repeats_requests || !log.rounds.has_extra_work();
-        if self.rounds.list.len() == 1 && is_exact {
+        let counts_as_it_is = self.rounds.repeats_requests || !log.rounds.has_extra_work();
+        if self.rounds.list.len() == 1 && counts_as_it_is {
             return Ok(Some(self.failed.clone()));
         }
         let suspects = suspects(self.failed, self.runner.settings());
@@ -101,16 +101,20 @@ impl Reruns<'_> {
                 return Ok(Some(run));
             }
         }
-        let whole =
-            if is_exact { Some(self.failed.clone()) } else { self.failing(self.rounds.clone())? };
+        let whole = if counts_as_it_is {
+            Some(self.failed.clone())
+        } else {
+            self.failing(self.rounds.clone())?
+        };
         // The user has stopped the search before it could rule out the repeated requests.
         // A suspect in the log then has to do.
         let is_unconfirmed = self.runner.is_stopped() && !suspects.is_empty();
         let Some(whole) = whole else { return Ok(is_unconfirmed.then(|| self.failed.clone())) };
         let run = self.bisect(whole)?;
-        // An earlier round can leave the harm that the last one shows.
         let played = &run.log.rounds.played;
         let last = played.len().saturating_sub(1);
+        // An earlier round can leave the harm that the last one shows.
+        // So the last round runs alone unless it has already, and then the last two run together.
         let firsts = [Some(last).filter(|it| !suspects.contains(it)), last.checked_sub(1)];
         for first in firsts.into_iter().flatten() {
             if let Some(run) = self.only(&played[first..])? {

@@ -22,8 +22,8 @@ pub fn needs_no_holds(settings: &Settings, log: &Log) -> bool {
     });
     let of_keys = exchanges.iter().filter(|it| !it.request.statement.is_sql() && it.has_written());
     let count = |role| of_keys.clone().filter(|it| roles.of(&it.request) == role).count();
-    let at_work = settings.copies.len() * settings.servers.facts.servers.len().max(1);
-    let releases_locks = count(Role::Take) <= count(Role::Release) + 2 * at_work;
+    let locks_in_use = settings.copies.len() * settings.servers.facts.servers.len().max(1);
+    let releases_locks = count(Role::Take) <= count(Role::Release) + 2 * locks_in_use;
     let shows_loop = |kind: &JobKind| kind.count() > FEWEST_JOBS || !kind.idle.is_empty();
     let has_enough = settings.has_load
         || log.span.end == End::AllEnded
@@ -64,17 +64,18 @@ pub fn shows_each_job(settings: &Settings, log: &Log) -> bool {
         let next = calls[place + 1..].iter().find(|it| it.copy == calls[place].copy);
         calls[place].answer.is_some_and(|(_, at)| next.is_none_or(|it| at <= it.at))
     };
-    let last_work = jobs.all.iter().filter_map(|it| it.work).map(|it| it.at).max();
+    let last_work = jobs.all.iter().filter_map(|it| it.work).map(|work| work.at).max();
     let has_found_nothing =
         |job: &Job| !job.is_refused && !job.has_sent_write && Some(job.last) >= last_work;
     let has_ended_well =
         |job: &Job| job.locks == 0 && (job.work.is_some() || has_found_nothing(job));
+    let only_kind = 0;
     is_one_order
         && !log.traffic.is_load_cut_off
         && (0..calls.len()).all(is_apart)
         && jobs.all.iter().all(has_ended_well)
         && kind.idle.len() <= 1
-        && undisturbed(&jobs, 0).len() >= FEWEST_JOBS
+        && undisturbed(&jobs, only_kind).len() >= FEWEST_JOBS
 }
 
 /// Whether the jobs have all the work of a run. Threads that work side by side in one copy mix
@@ -85,7 +86,7 @@ pub fn is_regular(log: &Log, workload: &Workload) -> bool {
     let is_write =
         |it: &&Exchange| it.has_written() && workload.roles.of(&it.request) == Role::Write;
     let writes =
-        |job: &Job| job.exchanges.iter().map(|it| &exchanges[*it]).filter(is_write).count();
+        |job: &Job| job.exchanges.iter().map(|place| &exchanges[*place]).filter(is_write).count();
     let is_on_data =
         |it: &&JobStep| it.role == Role::Write || it.role == Role::Read && it.is_shared;
     let has_usual_steps = |job: &&Job| {

@@ -20,8 +20,10 @@ pub const LONG_WAIT: Duration = Duration::from_secs(5);
 /// Returns the kinds of the jobs that have written data, the most frequent first.
 pub fn kinds(jobs: &Jobs, workload: &Workload) -> Vec<JobKind> {
     let mut counts = BTreeMap::<_, usize>::new();
-    let has_whole = jobs.all.iter().any(|it| it.is_over && !it.writes.is_empty());
-    for job in jobs.all.iter().filter(|it| !it.writes.is_empty() && (it.is_over || !has_whole)) {
+    let has_finished_job = jobs.all.iter().any(|it| it.is_over && !it.writes.is_empty());
+    for job in
+        jobs.all.iter().filter(|it| !it.writes.is_empty() && (it.is_over || !has_finished_job))
+    {
         *counts.entry((workload.fleet_of(job.copy), &job.writes, &job.takes)).or_default() += 1;
     }
     let mut all = Vec::from_iter(counts);
@@ -146,7 +148,8 @@ pub fn with_work(place: usize, jobs: &Jobs, log: &Log, workload: &Workload) -> J
         undisturbed(jobs, place).iter().map(|it| it.last.saturating_since(it.began)),
     );
     lengths.sort_unstable();
-    kind.length = lengths.get(lengths.len() / 2).copied().unwrap_or_default();
+    let median = lengths.get(lengths.len() / 2);
+    kind.length = median.copied().unwrap_or_default();
     let end = last_work.values().max().copied().unwrap_or_default();
     // More work would have come within one period and one job. The extra time is a safety margin.
     let is_followed_by_rest =
@@ -179,7 +182,9 @@ fn add_idle_jobs(
         // A worker may only have lost a race at the end of the run.
         let is_lasting =
             kind.is_finite || job.item.is_some() && !job.has_sent_write && !job.is_refused;
-        if is_after_work && is_alike && is_lasting && (may_refuse || !job.is_refused) {
+        let has_found_nothing =
+            is_after_work && is_alike && is_lasting && (may_refuse || !job.is_refused);
+        if has_found_nothing {
             let idle = Idle { path: job.path.clone(), is_refused: job.is_refused };
             if !kind.idle.contains(&idle) {
                 kind.idle.push(idle);

@@ -56,7 +56,7 @@ impl Wanted {
         let sized = |row: Row| {
             (row, size(if row.act == Act::LateWrite { LATE_WRITE.name } else { row.name }))
         };
-        let part = |row: Row| {
+        let size_in_sum = |row: Row| {
             let is_in_sum =
                 limits.of(row.name).is_some() && !limits.never.contains(ALL_LIMITS.name);
             if is_in_sum { size(row.name).unwrap_or_default() } else { Duration::ZERO }
@@ -64,10 +64,10 @@ impl Wanted {
         Self {
             rows: rows.map(sized).filter(|(_, size)| *size != Some(Duration::ZERO)).collect(),
             sum: Sum {
-                pause: part(PAUSE),
-                late: part(LATE_WRITE),
-                cut: part(CUT),
-                clock: part(SERVER_AHEAD),
+                pause: size_in_sum(PAUSE),
+                late: size_in_sum(LATE_WRITE),
+                cut: size_in_sum(CUT),
+                clock: size_in_sum(SERVER_AHEAD),
             },
             split_vote: limits.of(CUT.name).map_or(EVERYDAY, |it| it.min(EVERYDAY)),
         }
@@ -220,12 +220,16 @@ impl<'l> List<'l> {
 
     /// Returns the steps that matter and pass a test.
     fn steps(&self, test: impl Fn(&JobStep) -> bool) -> Vec<&'l JobStep> {
-        let is_outer = |step: &JobStep| {
+        let is_kept_in_loop = |step: &JobStep| {
             step.id.nth < FIRST_OF_LOOP
                 || self.is_last(step)
                 || step.commits_data && step.role == Role::Other
         };
-        self.kind.steps.iter().filter(|it| it.matters() && is_outer(it) && test(it)).collect()
+        self.kind
+            .steps
+            .iter()
+            .filter(|it| it.matters() && is_kept_in_loop(it) && test(it))
+            .collect()
     }
 
     /// Whether the job sends no further request of this shape.
@@ -258,6 +262,7 @@ impl<'l> List<'l> {
         let before = |steps| self.at(row, size, Phase::BeforeSending, steps);
         let decisive = before(self.steps(|it| self.is_decisive(it)));
         let others = before(self.steps(|it| !self.is_decisive(it) && it.role != Role::Write));
+        // The rounds above have the rival at place 0.
         let with_others = (1..self.kind.rivals.len())
             .flat_map(|rival| decisive.iter().map(move |it| Round { rival, ..it.clone() }));
         let abreast = self.abreast(row, size);
@@ -265,7 +270,9 @@ impl<'l> List<'l> {
         if size > EVERYDAY {
             all.extend(decisive.iter().map(|it| Round { order: Order::RivalReads, ..it.clone() }));
         }
-        if self.kind.sold_out.iter().any(|it| self.kind.count_of(it) > 1) {
+        let sells_out_several_pieces =
+            self.kind.sold_out.iter().any(|it| self.kind.count_of(it) > 1);
+        if sells_out_several_pieces {
             all.extend(self.at_last_piece(row, size, abreast.last()));
         }
         all
@@ -375,7 +382,8 @@ impl<'l> List<'l> {
             || self.kind.steps.iter().any(|it| it.server != self.kind.middle().server)
     }
 
-    /// Such a job may share only one lock with the holder. If it gets past that one, no other stops it.
+    /// Such a job may share only one lock with the holder.
+    /// If it gets past that one, no other stops it.
     fn at_waiters_for_other_items(&self, row: Row) -> Vec<Round> {
         let rivals = (1..self.kind.rivals.len()).filter(|it| self.kind.rivals[*it].has_other_item);
         let round = |rival, phase| Round {
@@ -389,10 +397,10 @@ impl<'l> List<'l> {
 
     /// Returns the rounds whose fault hits the rival, while the job stops in the middle.
     fn at_waiter(&self, row: Row, size: Duration, phases: &[Phase]) -> Vec<Round> {
-        let until_lock = self.steps(|it| it.id.nth == 0).iter().rposition(|it| {
+        let last_lock = self.steps(|it| it.id.nth == 0).iter().rposition(|it| {
             matches!(it.role, Role::Take | Role::Renewal) && it.offset <= self.kind.middle().offset
         });
-        let count = until_lock.map_or(1, |it| it + 1 + STEPS_OF_WAIT);
+        let count = last_lock.map_or(1, |place| place + 1 + STEPS_OF_WAIT);
         let round =
             |(step, phase)| Round { hits_waiter: Some(step), phase, ..self.in_middle(row, size) };
         (0..count)

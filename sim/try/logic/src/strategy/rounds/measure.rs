@@ -20,7 +20,7 @@ use crate::settings::Settings;
 
 /// A worker has shown its loop after so many jobs.
 pub const FEWEST_JOBS: usize = 3;
-/// A job meets so many kinds of rivals. It looks for them among so many jobs around it.
+/// A job meets so many kinds of rivals. It looks for them among so many jobs on each side of it.
 const MOST_RIVALS: usize = 4;
 const NEAR: usize = 32;
 
@@ -41,7 +41,8 @@ pub fn fleets(settings: &Settings) -> Workload {
 pub fn workload(settings: &Settings, log: &Log) -> Workload {
     let mut workload = Workload { roles: log.roles(), ..fleets(settings) };
     let shared = shared_names(log);
-    let is_shared = |it: &Exchange| it.request.data().iter().any(|it| shared.contains(&it.name));
+    let is_shared =
+        |it: &Exchange| it.request.data().iter().any(|datum| shared.contains(&datum.name));
     for place in 0..workload.fleets.len() {
         if !workload.fleets[place].is_service {
             workload.fleets[place].opening = opening(place, log, &workload, &is_shared);
@@ -82,9 +83,9 @@ fn opening(
 ) -> Option<u64> {
     let copies = &workload.fleets[place].copies;
     let working_jobs = |opening| {
-        let mut tried = workload.clone();
-        tried.fleets[place].opening = Some(opening);
-        let jobs = read_jobs(log, &tried).all;
+        let mut candidate = workload.clone();
+        candidate.fleets[place].opening = Some(opening);
+        let jobs = read_jobs(log, &candidate).all;
         let count =
             |copy| jobs.iter().filter(|it| it.copy == copy && !it.writes.is_empty()).count();
         copies.clone().map(count).max().unwrap_or_default()
@@ -176,9 +177,9 @@ fn expected(job: &Job, log: &Log, workload: &Workload, shared: &BTreeSet<String>
         item: job.item.clone(),
         names: job.names.keys().filter(|it| shared.contains(*it)).cloned().collect(),
         reads: reads
-            .flat_map(|it| it.request.data())
-            .map(|it| it.name)
-            .filter(|it| shared.contains(it))
+            .flat_map(|read| read.request.data())
+            .map(|datum| datum.name)
+            .filter(|name| shared.contains(name))
             .collect(),
     }
 }
@@ -199,8 +200,9 @@ fn period(fleet: &Fleet, jobs: &[&Job], log: &Log) -> Duration {
         rests.extend(jobs.first().map(|it| it.began.saturating_since(log.span.began)));
     }
     rests.sort_unstable();
+    let median = rests.get(rests.len() / 2);
     // A load may stop for long now and then, and a worker that waits asks often.
-    let period = if fleet.is_service { rests.get(rests.len() / 2) } else { rests.last() };
+    let period = if fleet.is_service { median } else { rests.last() };
     period.copied().unwrap_or_default()
 }
 

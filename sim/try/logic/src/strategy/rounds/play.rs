@@ -45,7 +45,7 @@ pub struct Player<'r> {
     /// Otherwise the faults have to follow the holds too.
     pub sees_all: bool,
     /// The results by the name of their fault.
-    pub parts: Vec<CaseResults>,
+    pub by_case: Vec<CaseResults>,
     pub runs: u64,
 }
 
@@ -63,7 +63,8 @@ impl<'r> Player<'r> {
         let hides_jobs = |log: &Log| {
             log.span.time == Time::Real || settings.has_load && log.traffic.calls.is_empty()
         };
-        if settings.copies_of_each < 2 || first.is_some_and(hides_jobs) {
+        let lacks_rival = settings.copies_of_each < 2;
+        if lacks_rival || first.is_some_and(hides_jobs) {
             return Ok(Survey::NoJobs);
         }
         let reading =
@@ -123,7 +124,7 @@ impl<'r> Player<'r> {
             plan,
             rounds,
             sees_all,
-            parts: Vec::new(),
+            by_case: Vec::new(),
             runs: u64::from(extra_run.is_some()),
         })))
     }
@@ -152,7 +153,7 @@ impl<'r> Player<'r> {
     }
 
     pub fn results(&self) -> impl Iterator<Item = &FaultResult> {
-        self.parts.iter().flat_map(|it| &it.tried)
+        self.by_case.iter().flat_map(|it| &it.results)
     }
 
     /// Returns the run of a saved plan. `None` if the program no longer has its steps.
@@ -209,7 +210,8 @@ impl<'r> Player<'r> {
             }
             let run = Arc::new(run);
             let mut done = self.keep_results(&run, &rounds);
-            if worst >= (true, Level::GetsStuck) {
+            let (has_failed, worst_level) = worst;
+            if has_failed && worst_level >= Level::GetsStuck {
                 break;
             }
             if done.is_empty() {
@@ -295,7 +297,7 @@ impl<'r> Player<'r> {
                 let result = FaultResult {
                     kinds: accepted,
                     run: has_only_accepted.then(|| run.clone()),
-                    ..tried(round, Some(played))
+                    ..harmless_result(round, Some(played))
                 };
                 self.add(round, result);
             }
@@ -309,7 +311,8 @@ impl<'r> Player<'r> {
     }
 
     /// A round has not counted although it had all the work of a run.
-    /// Returns it and those that need the same jobs.
+    /// It gets a doubt, unless its jobs meet only by chance.
+    /// Returns its place, and those of the rounds that need the same jobs.
     fn give_up(&mut self, entry: usize, log: &Log, rounds: &Rounds) -> BTreeSet<usize> {
         let round = &rounds.list[entry];
         let played = log.rounds.played.iter().rfind(|it| it.entry == entry);
@@ -325,12 +328,16 @@ impl<'r> Player<'r> {
                 format!("No two jobs on the same data came to `{}` together.", round.step.request)
             }
         };
+        let has_other_rival = round.rival > 0;
         // Such jobs have come only by chance, or never at the same time.
-        let is_extra = (round.rival > 0 || is_rare(round.kind, &rounds.workload)) && !has_met;
+        let is_extra = (has_other_rival || is_rare(round.kind, &rounds.workload)) && !has_met;
         if !is_extra {
             self.add(
                 round,
-                FaultResult { doubt: Some(doubt(cause, more_work)), ..tried(round, played) },
+                FaultResult {
+                    doubt: Some(doubt(cause, more_work)),
+                    ..harmless_result(round, played)
+                },
             );
         }
         let is_alike = |it: &Round| {
@@ -338,7 +345,7 @@ impl<'r> Player<'r> {
         };
         let lacks_jobs = is_extra || played.is_none();
         (0..rounds.list.len())
-            .filter(|it| *it == entry || lacks_jobs && is_alike(&rounds.list[*it]))
+            .filter(|place| *place == entry || lacks_jobs && is_alike(&rounds.list[*place]))
             .collect()
     }
 
@@ -369,18 +376,20 @@ impl<'r> Player<'r> {
             has_failed: true,
             detail: run.findings.verdict.violations.last().map(|it| it.detail.clone()),
             plan: Some(Arc::new(run.log.saved_plan())),
-            ..tried(&round, played)
+            ..harmless_result(&round, played)
         };
         self.add(&round, FaultResult { run: Some(Arc::new(run)), ..failure });
     }
 
-    fn add(&mut self, round: &Round, tried: FaultResult) {
+    fn add(&mut self, round: &Round, result: FaultResult) {
         let name = if round.is_sum() { ALL_LIMITS.name } else { round.row.name };
-        match self.parts.iter_mut().find(|it| it.name == name) {
-            Some(part) => part.tried.push(tried),
-            None => {
-                self.parts.push(CaseResults { name, tried: vec![tried], ..CaseResults::default() })
-            }
+        match self.by_case.iter_mut().find(|it| it.name == name) {
+            Some(case) => case.results.push(result),
+            None => self.by_case.push(CaseResults {
+                name,
+                results: vec![result],
+                ..CaseResults::default()
+            }),
         }
     }
 }
@@ -409,7 +418,7 @@ fn is_optional(round: &Round, workload: &Workload) -> bool {
 }
 
 /// Returns the result of a round that has done no harm.
-fn tried(round: &Round, played: Option<&Played>) -> FaultResult {
+fn harmless_result(round: &Round, played: Option<&Played>) -> FaultResult {
     let request = played.map_or(&round.step.request, |it| &it.request);
     FaultResult {
         attempt: round.attempt(request),

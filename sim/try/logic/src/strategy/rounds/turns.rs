@@ -49,8 +49,8 @@ pub fn opening(
         next.saturating_since(worker.exchanges[*place].sent)
     };
     candidates[1..].sort_by_key(|(_, places)| Reverse(places.iter().map(wait).max()));
-    let divides = |shape: &u64| worker.are_enough_turns(working_jobs(*shape));
-    Some(candidates.iter().map(|(shape, _)| *shape).find(divides).unwrap_or(first))
+    let gives_enough_turns = |shape: &u64| worker.are_enough_turns(working_jobs(*shape));
+    Some(candidates.iter().map(|(shape, _)| *shape).find(gives_enough_turns).unwrap_or(first))
 }
 
 /// The traffic of one copy.
@@ -91,8 +91,8 @@ impl<'l> Worker<'l> {
         let request = &own[places[0]].request;
         let last = own[places[places.len() - 1]];
         let follows_commit = Some(&last.sent) > self.commits.first();
-        let comes_again =
-            self.commits.len() == 1 || self.are_enough_turns(places.len()) && follows_commit;
+        let has_one_commit = self.commits.len() == 1;
+        let comes_again = has_one_commit || self.are_enough_turns(places.len()) && follows_commit;
         let mostly = |test: fn(&Exchange, &Exchange) -> bool| {
             let pairs = places.iter().filter_map(|it| Some((own[*it], *own.get(it + 1)?)));
             2 * pairs.filter(|(one, next)| test(one, next)).count() > places.len()

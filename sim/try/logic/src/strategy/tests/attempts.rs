@@ -94,9 +94,9 @@ fn the_run_of_the_smallest_overlap_comes_again_with_the_moment_that_has_lost_dat
         FaultResult { plan: Some(plan(Faults::AtMoments(series(&all, on_redis()))).into()), ..it }
     };
     let again = |earlier, lost| {
-        let tried = vec![overlap(earlier), tried(PAUSE, lost, &[Oversell])];
+        let results = vec![overlap(earlier), tried(PAUSE, lost, &[Oversell])];
         near_misses::in_hold_of_overlap(
-            &CaseResults { tried, ..CaseResults::default() },
+            &CaseResults { results, ..CaseResults::default() },
             &on_redis(),
         )
     };

@@ -64,22 +64,22 @@ fn with_runs(
         is_whole: false,
         may_stall: true,
         progress: &Progress::default(),
-        part: CaseResults::default(),
+        case: CaseResults::default(),
     };
     work(&mut runs);
-    runs.part
+    runs.case
 }
 
 fn make(runner: &Scripted, baseline: Baseline, attempts: Vec<Attempt>) -> CaseResults {
     with_runs(runner, baseline, |runs| runs.make(attempts).unwrap())
 }
 
-fn of_plans<T>(runner: &Scripted, part: fn(&Plan) -> T) -> Vec<T> {
-    runner.plans.borrow().iter().map(part).collect()
+fn of_plans<T>(runner: &Scripted, read: fn(&Plan) -> T) -> Vec<T> {
+    runner.plans.borrow().iter().map(read).collect()
 }
 
-fn causes(part: &CaseResults) -> String {
-    part.tried.iter().filter_map(|it| Some(it.doubt.as_ref()?.cause.as_str())).collect()
+fn causes(case: &CaseResults) -> String {
+    case.results.iter().filter_map(|it| Some(it.doubt.as_ref()?.cause.as_str())).collect()
 }
 
 #[test]
@@ -88,12 +88,12 @@ fn one_run_has_many_faults_and_a_stock_of_a_million_unless_it_has_verify() {
         let runner = with(Scripted::new(|_, plan| log_of(PASSES, plan, 3)), |it| {
             it.settings.has_verify = has_verify
         });
-        let part = make(&runner, baseline(), pauses(5));
+        let case = make(&runner, baseline(), pauses(5));
         assert_eq!(
             of_plans(&runner, |it| (it.attempts().len(), it.stock)),
             [(5, stock), (2, stock)]
         );
-        assert_eq!((part.tried.len(), part.runs, causes(&part)), (5, 2, String::new()));
+        assert_eq!((case.results.len(), case.runs, causes(&case)), (5, 2, String::new()));
     }
 }
 
@@ -101,7 +101,7 @@ fn one_run_has_many_faults_and_a_stock_of_a_million_unless_it_has_verify() {
 fn a_moment_that_does_not_come_gets_looser_runs_and_is_then_not_judged() {
     let runner = Scripted::new(|_, plan| log_of(PASSES, plan, 0));
     let rare = with(baseline(), |it| it.facts.round = ms(2_000));
-    let part = make(&runner, rare, with(pauses(1), |it| it[0].moment.grants = 2));
+    let case = make(&runner, rare, with(pauses(1), |it| it[0].moment.grants = 2));
     let setups = of_plans(&runner, |it| {
         (it.series().unwrap().times_rivals, it.attempts()[0].moment.grants, it.stock)
     });
@@ -109,7 +109,7 @@ fn a_moment_that_does_not_come_gets_looser_runs_and_is_then_not_judged() {
         setups,
         [(true, 2, 1_000_000), (false, 2, 1_000_000), (false, 0, 1_000_000), (false, 0, 10)]
     );
-    assert!(causes(&part).contains("did not come again"));
+    assert!(causes(&case).contains("did not come again"));
 }
 
 #[test]
@@ -125,8 +125,8 @@ fn a_failure_that_the_stops_of_the_rivals_cause_by_themselves_does_not_count() {
             )
         });
         let rare = with(baseline(), |it| it.facts.round = ms(2_000));
-        let part = make(&runner, rare, pauses(500).split_off(499));
-        assert_eq!(Vec::from_iter(part.tried.iter().map(|it| it.level())), [level]);
+        let case = make(&runner, rare, pauses(500).split_off(499));
+        assert_eq!(Vec::from_iter(case.results.iter().map(|it| it.level())), [level]);
     }
 }
 
@@ -137,14 +137,14 @@ fn rivals_with_sessions_are_never_stopped_and_a_copy_at_the_leader_gets_other_se
         (it.facts.round, it.facts.has_sessions, it.facts.shard) = (ms(2_000), true, names("a b c"));
         it.uses_shop = false;
     });
-    let part = make(
+    let case = make(
         &runner,
         zookeeper,
         with(pauses(1), |it| it[0].row = Row { target: Target::Follower, ..CUT }),
     );
     let setups = of_plans(&runner, |it| it.series().map(|it| (it.times_rivals, it.shift)).unwrap());
     assert_eq!(setups, [(false, 0), (false, 1), (false, 2)]);
-    assert!(causes(&part).contains("not connected to a follower"));
+    assert!(causes(&case).contains("not connected to a follower"));
 }
 
 #[test]
@@ -152,10 +152,10 @@ fn without_sessions_a_near_miss_is_repeated_with_rivals_that_come_when_the_lock_
     for (has_sessions, expected) in [(false, vec![None, Some(Arrival::AtRisk)]), (true, vec![None])]
     {
         let runner = one_each(|_, it| it.near_miss = Some(NearMiss::Unprotected));
-        let part =
+        let case =
             make(&runner, with(baseline(), |it| it.facts.has_sessions = has_sessions), pauses(1));
         assert_eq!(of_plans(&runner, |it| it.attempts()[0].new_rival), expected);
-        assert!(part.tried.iter().all(|it| it.level() == Level::NotJudged && it.lacked_rival));
+        assert!(case.results.iter().all(|it| it.level() == Level::NotJudged && it.lacked_rival));
     }
 }
 
@@ -199,8 +199,8 @@ fn a_pooled_release_is_repeated_with_at_most_24_stalls_if_the_limits_allow_a_pau
 
 #[test]
 fn a_list_ends_after_three_faults_from_which_the_copies_have_not_recovered() {
-    let part = make(&one_each(|_, it| it.is_settled = false), baseline(), pauses(9));
-    assert_eq!(causes(&part).matches("did not work with the lock afterwards").count(), 3);
+    let case = make(&one_each(|_, it| it.is_settled = false), baseline(), pauses(9));
+    assert_eq!(causes(&case).matches("did not work with the lock afterwards").count(), 3);
     let done = one_each(|_, it| (it.is_settled, it.has_finished) = (false, true));
     assert_eq!(
         causes(&make(&done, baseline(), pauses(4))),
@@ -216,9 +216,9 @@ fn an_attempt_after_which_the_copies_do_not_go_on_counts_only_as_the_first_of_it
             it.made.iter_mut().skip(1).for_each(|it| it.aftermath.is_settled = false)
         })
     });
-    let part = make(&runner, baseline(), pauses(2));
+    let case = make(&runner, baseline(), pauses(2));
     assert_eq!(
-        (of_plans(&runner, |it| it.attempts().len()), causes(&part)),
+        (of_plans(&runner, |it| it.attempts().len()), causes(&case)),
         (vec![2, 1], String::new())
     );
 }
@@ -230,13 +230,13 @@ fn a_verify_that_fails_is_traced_to_the_attempt_that_has_lost_the_data() {
             it.verification = Some(Verification::new(it.made.len() < 3, String::new(), Vec::new()));
         })
     });
-    let part = make(&runner, baseline(), pauses(8));
+    let case = make(&runner, baseline(), pauses(8));
     assert_eq!(
         of_plans(&runner, |it| it.series().unwrap().most),
         [None, Some(4), Some(2), Some(3)]
     );
     assert_eq!(
-        Vec::from_iter(part.tried.iter().map(|it| it.has_lost_data())),
+        Vec::from_iter(case.results.iter().map(|it| it.has_lost_data())),
         [false, false, true]
     );
 }
@@ -248,14 +248,14 @@ fn doubted_on_real_server(row: Row, breaks: fn(&Attempt) -> bool) -> Vec<u64> {
         log_of(if breaks(&plan.attempts()[0]) { OVERLAPS } else { PASSES }, plan, 1)
     });
     let sizes = [1_000, 2_000, 4_000, 8_000].map(ms);
-    let part =
+    let case =
         with_runs(&runner, measured_on_real(&four(IN_DATABASE)).with_lease(ms(6_000)), |runs| {
             runs.make(sizes.map(|it| Attempt::new(&row, Some(it), &Moment::default())).into())
                 .unwrap();
             timers::doubt_beyond_real_timeout(runs, &[row], &sizes).unwrap();
         });
-    assert_eq!(part.tried.len(), sizes.len(), "the probes are no part of the answer");
-    part.tried.iter().filter(|it| it.doubt.is_some()).map(|it| it.size.as_secs()).collect()
+    assert_eq!(case.results.len(), sizes.len(), "the probes are no part of the answer");
+    case.results.iter().filter(|it| it.doubt.is_some()).map(|it| it.size.as_secs()).collect()
 }
 
 fn is_long_pause(it: &Attempt) -> bool {
@@ -297,7 +297,7 @@ fn one_pause_of_a_holder_measures_the_lease_of_a_real_server() {
     search.baseline = Arc::new(measured_on_real(&four(IN_DATABASE)));
     search.run(&names("long-outage")).unwrap();
     let sizes = std::collections::BTreeSet::from_iter(
-        search.parts[0].tried.iter().filter_map(|it| it.attempt.size),
+        search.by_case[0].results.iter().filter_map(|it| it.attempt.size),
     );
     assert_eq!(search.baseline.real_lease, Some(ms(6_000)));
     assert_eq!(sizes, [6_000, 9_000, 31_000].map(ms).into());

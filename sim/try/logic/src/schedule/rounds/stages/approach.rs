@@ -48,6 +48,7 @@ impl State {
                 let is_stopped = current.stop_holder(turn)
                     || is_in_long_work
                     || fleet.has_leader && !turn.is_past(since + QUIET + 2 * fleet.period);
+                // Rival 0 is the one that is most like the job.
                 let waiter = match round.rival {
                     0 => find_waiter(round, &current.pair.rivals, &item, earlier, turn),
                     _ => find_shared_lock(round, &current.pair, turn),
@@ -118,6 +119,8 @@ impl State {
         Stage::LineUp
     }
 
+    /// Gives a round up if it has had all its tries.
+    /// The run then ends if no job has come, unless it has played no round yet.
     fn miss(&mut self, entry: usize, why: Missed, turn: &mut Turn<'_>) -> Stage {
         debug!(at = %turn.now, entry, ?why, "the job has not come to the step");
         if self.due[&entry] >= MOST_TRIES {
@@ -139,9 +142,9 @@ fn has_seen_waiter(
     since: SimTime,
     turn: &Turn<'_>,
 ) -> bool {
-    let may_be_on_item = |job: &Job| {
-        job.item.is_none() || item.is_none() || (job.item == *item) == (round.rival == 0)
-    };
+    let wants_same_item = round.rival == 0;
+    let may_be_on_item =
+        |job: &Job| job.item.is_none() || item.is_none() || (job.item == *item) == wants_same_item;
     let has_come = |copy: &usize| {
         let jobs = turn.jobs().latest(*copy).map(|(_, job)| job);
         jobs.take_while(|it| it.last >= since).any(may_be_on_item)
@@ -164,6 +167,7 @@ fn find_waiter(
     let is_wanted = |copy: usize, step: &StepId| {
         let Some(job) = turn.jobs().open_job(copy).filter(may_be_on_item) else { return false };
         let shapes = job.steps.iter().filter(|it| matters(&it.id)).map(|it| it.id.shape);
+        // The shapes include that of this request.
         matters(step) && BTreeSet::from_iter(shapes).len() == earlier + 1
     };
     find_hit(rivals, round.phase, &is_wanted, turn)

@@ -29,9 +29,10 @@ impl State {
         let awaits_item = turn.record.played.iter().any(|it| is_asked_in_vain(it, turn));
         let kinds = &turn.plan.workload.kinds;
         let mut endless = (0..kinds.len()).filter(|it| !kinds[*it].is_finite).peekable();
+        let any_item = None;
         let is_done = turn.view.load.is_none()
             && endless.peek().is_some()
-            && endless.all(|it| turn.work_left(it, &None) == 0);
+            && endless.all(|it| turn.work_left(it, &any_item) == 0);
         // A worker may wait for that lease too, and gets the same margin.
         let is_late = turn.now > self.since + 2 * LONGEST_LEASE
             || turn.view.load.is_some() && turn.now > self.since + LEAST_STUCK;
@@ -50,7 +51,7 @@ impl State {
         }
         let at_work =
             turn.view.running().filter(|copy| between_jobs.iter().all(|it| it.copy != *copy));
-        let last = at_work.filter_map(|it| turn.jobs().open_job(it)).map(|it| it.last).max();
+        let last = at_work.filter_map(|copy| turn.jobs().open_job(copy)).map(|job| job.last).max();
         // A job that is silent for its whole length is not at work.
         // The extra time is a safety margin.
         let is_still = last.is_none_or(|it| turn.is_past(it + 2 * length + EVERYDAY));

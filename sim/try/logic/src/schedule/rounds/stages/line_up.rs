@@ -6,6 +6,7 @@
 //! It cannot make a job come. The run ends if the work runs out, or if no pair comes for too long.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use fencepost_product::Act;
 use fencepost_search::table::EVERYDAY;
@@ -58,7 +59,8 @@ impl State {
         let mut known = BTreeSet::new();
         let may_be_next = |entry: &usize| {
             let round = &turn.plan.list[*entry];
-            let has_work = !turn.kind(round).is_finite || turn.work_left(round.kind, &None) > 0;
+            let any_item = None;
+            let has_work = !turn.kind(round).is_finite || turn.work_left(round.kind, &any_item) > 0;
             has_work && known.insert((round.kind, round.rival, round.is_last_piece, round.is_alone))
         };
         self.due.keys().copied().filter(may_be_next).collect()
@@ -67,7 +69,7 @@ impl State {
     fn awaits_workers_in_vain(&self, round: &Round, turn: &mut Turn<'_>) -> bool {
         let is_quiet = self.is_quiet(LEAST_STUCK, turn);
         let jobs = turn.jobs();
-        let time_to_start = SLOW_START * u32::from(jobs.all.is_empty());
+        let time_to_start = if jobs.all.is_empty() { SLOW_START } else { Duration::ZERO };
         let is_idle = is_quiet && turn.now > self.began.unwrap_or_default() + time_to_start;
         // The workers may never come to a rare kind of job, or to a last piece again.
         let other_jobs = jobs.worked.iter().filter(|it| jobs.all[**it].began > self.since).count();
@@ -165,12 +167,14 @@ fn slow_entry(round: &Round, turn: &Turn<'_>) -> Option<SlowEntry> {
 }
 
 /// Returns the round whose two requests come first, once they are there.
-/// The last piece cannot wait.
+/// The last piece cannot wait. The proxy serves other requests until the two are there.
 fn pick_requests(entries: &[usize], turn: &mut Turn<'_>) -> Option<(usize, Pair)> {
     let list = &turn.plan.list;
     let all = entries.iter().filter_map(|it| Some((*it, turn.find_requests(&list[*it])?)));
     let first = all.min_by_key(|(entry, ([victim, rival], _))| {
-        (victim.number.max(rival.number), !list[*entry].is_last_piece)
+        let later_request = victim.number.max(rival.number);
+        let can_wait = !list[*entry].is_last_piece;
+        (later_request, can_wait)
     });
     let Some((entry, (slots, item))) = first else {
         turn.serve_in_turn();

@@ -260,7 +260,8 @@ impl State {
         if !are_faults_over || is_worker_stopped {
             return Stage::Fault(current, played, faults);
         }
-        if turn.plan.is_control && turn.fleet(round).is_service && self.due.len() == 1 {
+        let is_last_round = self.due.len() == 1;
+        if turn.plan.is_control && turn.fleet(round).is_service && is_last_round {
             // A sale or a login may end while a probe waits for a lease.
             played.healed = Some(turn.now + LEAST_STUCK);
         }
@@ -270,6 +271,7 @@ impl State {
     }
 
     /// Completes the record of a round with what its job has done since.
+    /// It also passes requests of the load on if the round is one of workers.
     fn follow_job(&mut self, played: &mut Played, turn: &mut Turn<'_>) {
         let round = &turn.plan.list[played.entry];
         if !turn.fleet(round).is_service {
@@ -339,7 +341,8 @@ impl State {
         match has_waited_in_vain {
             true => Stage::Close,
             false if still_hangs => Stage::Finish,
-            // A server that comes back can leave a lock behind, which would keep the next rival out.
+            // A server that comes back can leave a lock behind.
+            // That would keep the next rival out.
             false if has_met && round.keeps_server_down() => Stage::Finish,
             false => Stage::LineUp,
         }
@@ -351,7 +354,7 @@ impl State {
         let of_workers = workload.kinds.iter().filter(|it| !workload.fleets[it.fleet].is_service);
         let rests = of_workers.map(|it| workload.fleets[it.fleet].period + it.length);
         let rest = rests.max().unwrap_or_default();
-        let last_work = turn.jobs().worked.last().and_then(|it| turn.jobs().all[*it].work);
+        let last_work = turn.jobs().worked.last().and_then(|place| turn.jobs().all[*place].work);
         let quiet_since = last_work.map(|it| it.at).unwrap_or_default().max(self.since);
         // A worker with work left does some within one `rest`. The second is a safety margin.
         turn.is_past(quiet_since + time + 2 * rest)
