@@ -132,7 +132,7 @@ impl Browser {
         let said = self.run(
             "return (document.querySelector('#refusal:not([hidden])') ?? document.body).innerText.slice(0, 1000)",
         );
-        panic!("after a minute, this is not true: {condition}\n{said}");
+        panic!("after five minutes, this is not true: {condition}\n{said}");
     }
 
     /// What the console has been told so far that is an error.

@@ -53,6 +53,14 @@ fn open(window: Window, lab: &Lab) -> Browser {
     browser
 }
 
+/// The lab runs fewer seeds on a busy machine. The clock of this browser stands still, so all seeds run.
+pub fn browser_for_all_seeds() -> Browser {
+    let browser = Browser::start(DESK);
+    let script = serde_json::json!({"source": "performance.now = () => 0"});
+    browser.chrome("Page.addScriptToEvaluateOnNewDocument", &script);
+    browser
+}
+
 pub fn text(browser: &Browser, selector: &str) -> String {
     let text = browser.run(&format!("return document.querySelector('{selector}').innerText"));
     text.as_str().expect("a text").to_owned()

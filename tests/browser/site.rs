@@ -13,7 +13,9 @@ use fencepost::lessons;
 use serde_json::json;
 
 use super::driver::Browser;
-use super::lab::{LOOKED, QUIET, address, assert_no_errors, choose, level, text};
+use super::lab::{
+    LOOKED, QUIET, address, assert_no_errors, browser_for_all_seeds, choose, level, text,
+};
 use super::{DESK, PHONE, number};
 
 const FOLDER: &str = "some/folder";
@@ -136,7 +138,7 @@ fn the_site_stays_in_its_folder_and_fits_a_phone() {
 #[test]
 #[ignore = "needs the site, chromium and chromedriver"]
 fn the_address_of_a_local_lab_opens_the_same_run() {
-    let (site, browser) = (Site::serve("lab"), Browser::start(DESK));
+    let (site, browser) = (Site::serve("lab"), browser_for_all_seeds());
     let state = "#paused-holder&add=pause+node=buyer-1+at=2s+for=15s";
     let shown = || {
         browser.until(LOOKED);

@@ -2,7 +2,7 @@
 
 use fencepost::lab::Start;
 
-use super::{LOOKED, PAUSE, assert_no_errors, lab, lab_of, open, text};
+use super::{LOOKED, PAUSE, assert_no_errors, browser_for_all_seeds, lab, lab_of, open, text};
 use crate::driver::Browser;
 use crate::{DESK, number};
 
@@ -22,7 +22,8 @@ fn slide(browser: &Browser, values: &str) {
 #[ignore = "needs chromium and chromedriver"]
 fn the_slider_shows_violations_against_waiting_time() {
     let lab = lab_of(Start::text(PAUSE.to_owned()));
-    let browser = open(DESK, &lab);
+    let browser = browser_for_all_seeds();
+    browser.open(&lab.url());
     browser.until(LOOKED);
     let count = "return document.querySelector('#curves .wrong polyline').getAttribute('points').split(' ').length";
     assert!(number(&browser.run(count)) > 5.0);
