@@ -14,7 +14,7 @@ use fencepost_faults::{Action, Fault};
 use fencepost_product::Target;
 use fencepost_world::{Role, SimTime};
 
-use super::{Field, PAIRS_WITH_LONGEST_WORK};
+use super::{Field, REQUIRED_PAIRS};
 use crate::attempt::Tally;
 use crate::base::Base;
 use crate::memory::Kept;
@@ -82,7 +82,7 @@ fn are_noticed(field: &Field<'_>, owners: Owners, size: Duration, tally: &mut Ta
     // A run that fails under so many steps has noticed them.
     let mut own = Tally::default();
     // These pairs have both kinds of busy clients.
-    let mut bases = field.pairs.iter().take(PAIRS_WITH_LONGEST_WORK).flatten();
+    let mut bases = field.pairs.iter().take(REQUIRED_PAIRS).flatten();
     let noticed = bases.any(|base| is_noticed(base, &mut own) != Some(false));
     tally.add(&Tally { failure: None, ..own });
     noticed

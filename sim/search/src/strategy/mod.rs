@@ -40,8 +40,9 @@ pub const ENOUGH_EVENTS: u64 = 500_000;
 /// the threads.
 pub const BATCH: usize = 2;
 
-/// The first pairs have the longest work, see `Conditions::busy_work`.
-const PAIRS_WITH_LONGEST_WORK: usize = 2;
+/// The first two pairs have the longest work, see `Conditions::busy_work`. A sum of faults runs
+/// them whatever they cost.
+const REQUIRED_PAIRS: usize = 2;
 
 /// In each round, a size meets one pair of base runs. See [`Field::pair`].
 const FIRST_ROUND: usize = 0;
@@ -73,7 +74,7 @@ impl<'f> Field<'f> {
     /// Returns the pair that a size meets in a round. The first round has only the pairs with the
     /// longest work. `size_place` is the size's place in its list.
     pub fn pair(&self, size_place: usize, round: usize) -> &'f [Base] {
-        let first = self.pairs.len().min(PAIRS_WITH_LONGEST_WORK);
+        let first = self.pairs.len().min(REQUIRED_PAIRS);
         &self.pairs[if round < first { (size_place + round) % first } else { round }]
     }
 

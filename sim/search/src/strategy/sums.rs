@@ -11,9 +11,7 @@ use std::time::Duration;
 use fencepost_product::{Act, Row, Target};
 
 use super::case::{Worst, size_at, variants};
-use super::{
-    ENOUGH_EVENTS, FIRST_ROUND, Field, LATER_ROUND, PAIRS_WITH_LONGEST_WORK, label, whole_millis,
-};
+use super::{ENOUGH_EVENTS, FIRST_ROUND, Field, LATER_ROUND, REQUIRED_PAIRS, label, whole_millis};
 use crate::attempt::{Attempt, Sum};
 use crate::base::{Base, mixed, part};
 use crate::choice::{Conditions, DRAWN_SEEDS};
@@ -31,8 +29,7 @@ const SLOW_SIZES: u32 = 8;
 pub fn add_orders(worst: &mut Worst, field: &Field<'_>, sum: Sum) {
     let before = worst.tally.events;
     for (round, pair) in field.pairs.iter().enumerate() {
-        // The pairs with the longest work run whatever they cost.
-        if round >= PAIRS_WITH_LONGEST_WORK && worst.tally.events - before > 2 * ENOUGH_EVENTS {
+        if round >= REQUIRED_PAIRS && worst.tally.events - before > 2 * ENOUGH_EVENTS {
             break;
         }
         worst.tally.pairs = worst.tally.pairs.max(round + 1);
