@@ -15,7 +15,7 @@ use fencepost_world::Skips;
 use fencepost_world::history::History;
 use fencepost_world::judge::{Level, ViolationKind};
 
-use crate::base::{AT_ONCE, AT_ONCE_MOST, Hint, JUST_BEFORE, part};
+use crate::base::{AT_ONCE, Hint, JUST_BEFORE, part};
 use crate::clients::State;
 use crate::conduct::{Conduct, Straggler, Write};
 use crate::ending::{Blocked, Ending};
@@ -24,7 +24,7 @@ use crate::moments::{INSTANT, Phase, time};
 use crate::place::{Placed, fault};
 use crate::spot::Spot;
 use crate::strategy::margin::Goal;
-use crate::subject::{Experiment, Ran, Subject};
+use crate::subject::{Experiment, Idle, Ran, Subject};
 use crate::table::{NO_FAULT, SERVER_AHEAD};
 
 /// A client gets a lock within this time after its lease has ended and it has asked again.
@@ -246,7 +246,7 @@ impl Attempt<'_> {
         // The client needs one lead to hold the lock again. The other two are a safety margin.
         if let Some(idle) = arrived.checked_sub(released + 3 * self.rival_lead()) {
             let mut again = arriving(placed, arrived + JUST_BEFORE);
-            again.experiment.workload.idle = Some((idle, idle));
+            again.experiment.workload.idle = Some(Idle::exactly(idle));
             self.run(&again)?;
         }
         Some(())
@@ -273,10 +273,10 @@ impl Attempt<'_> {
         let Spot { facts, base, moment, number } = self.spot;
         // The spots take these times in turns. The last one needs a failover.
         let idles =
-            [AT_ONCE_MOST, Duration::from_secs(1), base.workload().work / 4, facts.failover_time()];
+            [AT_ONCE.most, Duration::from_secs(1), base.workload().work / 4, facts.failover_time()];
         let is_replaced = back < placed.over;
         let choices = if is_replaced { idles.len() } else { idles.len() - 1 };
-        let idle_of_spot = idles[number as usize % choices].max(AT_ONCE_MOST);
+        let idle_of_spot = idles[number as usize % choices].max(AT_ONCE.most);
         // Spots in a row share one arrival, so that it meets each of the three or four choices.
         let arrival_number = number / idles.len() as u64;
         // The rival comes in the first half of the time that is left.
@@ -285,11 +285,12 @@ impl Attempt<'_> {
         // A client that is done asks again at some step of the failover. These times double, to
         // meet each step.
         let is_done = moment.kind.phase == Phase::Done && !facts.is_role;
-        let doubling_idles = std::iter::successors(Some(2 * AT_ONCE_MOST), |idle| Some(2 * *idle))
+        let doubling_idles = std::iter::successors(Some(2 * AT_ONCE.most), |idle| Some(2 * *idle))
             .take_while(|idle| is_done && is_replaced && placed.begins + *idle < back);
         for idle in doubling_idles.chain([idle_of_spot]) {
-            later.experiment.workload.idle =
-                Some(if facts.is_role { AT_ONCE } else { (idle / 2, idle) });
+            // Each range begins where the last one has ended.
+            let range = Idle { least: idle / 2, most: idle };
+            later.experiment.workload.idle = Some(if facts.is_role { AT_ONCE } else { range });
             self.run(&later)?;
         }
         Some(())
@@ -457,7 +458,7 @@ impl Attempt<'_> {
         let orders_once = again.experiment.workload.idle.is_none();
         // A client with a session may free the lock at its next order.
         if orders_once && self.spot.facts.has_sessions {
-            again.experiment.workload.idle = Some((COMES_BACK, COMES_BACK));
+            again.experiment.workload.idle = Some(Idle::exactly(COMES_BACK));
             (shown, _) = self.once(&again)?;
         }
         // The judge calls no lock stuck while a server stays dead. With `bounds_waits`, it counts

@@ -16,12 +16,11 @@ use crate::attempt::Shown;
 use crate::clients::{Clients, State};
 use crate::memory::Kept;
 use crate::moments::{self, INSTANT, Kind, Moment, Phase, time};
-use crate::subject::{Experiment, Facts, NEVER, Workload};
+use crate::subject::{Experiment, Facts, Idle, NEVER, Workload};
 
-/// The time between two orders of a client that comes back at once.
-pub const AT_ONCE: (Duration, Duration) = (AT_ONCE_LEAST, AT_ONCE_MOST);
-pub const AT_ONCE_LEAST: Duration = Duration::from_millis(5);
-pub const AT_ONCE_MOST: Duration = Duration::from_millis(50);
+/// The time between two orders of a client that comes back at once. It varies, so that the clients
+/// do not always ask in the same order.
+pub const AT_ONCE: Idle = Idle { least: Duration::from_millis(5), most: Duration::from_millis(50) };
 
 /// The place of the client that asks for the lock first.
 pub(crate) const FIRST_CLIENT: usize = 0;

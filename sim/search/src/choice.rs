@@ -21,15 +21,12 @@ use fencepost_world::Skips;
 use fencepost_world::history::History;
 
 use crate::attempt::{Shown, Tally};
-use crate::base::{
-    AT_ONCE, AT_ONCE_LEAST, AT_ONCE_MOST, Base, FIRST_CLIENT, Hint, JUST_BEFORE, MORE_MOMENTS,
-    mixed, part,
-};
+use crate::base::{AT_ONCE, Base, FIRST_CLIENT, Hint, JUST_BEFORE, MORE_MOMENTS, mixed, part};
 use crate::clients::{Clients, State, Step};
 use crate::memory::BaseKey;
 use crate::moments::{self, INSTANT, Moment, Phase, time};
 use crate::place::fault;
-use crate::subject::{Experiment, NEVER, Subject, Workload};
+use crate::subject::{Experiment, Idle, NEVER, Subject, Workload};
 
 /// The ticks of all servers repeat after this time. Each seed meets them at another phase.
 const TICKS: Duration = Duration::from_secs(2);
@@ -63,6 +60,10 @@ pub const DRAWN_SEEDS: Range<u64> = 1_000..3_000;
 /// See [`Conditions::at_grant`].
 pub const GRANT_SEEDS: Range<u64> = 3_000..3_032;
 
+/// The kinds of base runs of [`Conditions::in_turn`]: a client that is alone, and two kinds of busy
+/// clients. So many seeds in a row have each kind once.
+pub const KINDS_IN_TURN: u64 = 3;
+
 /// Finds the time of one step of the client in a base run.
 type TimeOfStep = fn(&Base) -> Option<Duration>;
 
@@ -71,6 +72,13 @@ type TimeOfStep = fn(&Base) -> Option<Duration>;
 enum Side {
     Alone,
     Busy,
+}
+
+/// See [`Conditions::pairs`].
+pub struct Chosen {
+    /// In each pair, the client that is alone comes first.
+    pub pairs: Vec<[Base; 2]>,
+    pub races: Vec<Base>,
 }
 
 /// What all base runs of a search have in common.
@@ -106,7 +114,7 @@ impl Conditions<'_> {
         let work = self.busy_work(pair);
         // The clients of a job come at the same tick.
         let head_start =
-            if facts.is_job() { Duration::ZERO } else { AT_ONCE_LEAST + part(work, pair) };
+            if facts.is_job() { Duration::ZERO } else { AT_ONCE.least + part(work, pair) };
         // A client has to wait only if there are more clients than permits.
         let most_clients = MOST_BUSY_CLIENTS.max(facts.permits + 1);
         // One more client can take a lock that a late release has freed.
@@ -140,15 +148,15 @@ impl Conditions<'_> {
         (longest - left_out).max(shortest)
     }
 
-    /// Returns the least and the most time between two orders of a busy client. It rests for up to
+    /// Returns the time between two orders of a busy client. It rests for up to
     /// a quarter of its work in even pairs, and comes back at once in odd ones. After very short
     /// work it rests for longer, see [`ORDERS_PER_LEASE`].
-    fn busy_idle(&self, pair: u64, work: Duration) -> (Duration, Duration) {
+    fn busy_idle(&self, pair: u64, work: Duration) -> Idle {
         let facts = self.subject.facts();
         if facts.is_role {
             return AT_ONCE;
         }
-        let usual = if pair.is_multiple_of(2) { work / 4 } else { AT_ONCE_MOST };
+        let usual = if pair.is_multiple_of(2) { work / 4 } else { AT_ONCE.most };
         // The clients rest side by side, and mostly for less than the upper bound.
         // So that bound covers several orders. Four is a rough number.
         let four_orders = 4 * facts.usual_lease() / ORDERS_PER_LEASE;
@@ -158,9 +166,9 @@ impl Conditions<'_> {
 
     /// Returns a base run of a client that is alone, or of either kind of busy clients.
     pub fn in_turn(&self, seed: u64, tally: &mut Tally) -> Option<Base> {
-        // The three kinds take turns: `busy` has one kind for even seeds and one for odd seeds.
+        // `busy` has one kind for even seeds and one for odd seeds.
         let workload =
-            if seed.is_multiple_of(3) { self.alone(seed) } else { self.busy(seed, seed) };
+            if is_alone_in_turn(seed) { self.alone(seed) } else { self.busy(seed, seed) };
         self.watch(workload, FIRST_CLIENT, tally)
     }
 
@@ -175,7 +183,8 @@ impl Conditions<'_> {
         let draw = |number: u64| mixed(seed, MORE_MOMENTS as u64 + number);
         let lease = facts.usual_lease().min(LONGEST_BUSY_WORK);
         let later = part(if facts.has_sessions { lease } else { busy.work }, draw(0));
-        let idle = part(lease, draw(1)).max(AT_ONCE_MOST);
+        let idle = part(lease, draw(1)).max(AT_ONCE.most);
+        // Half of the runs keep the short rests, in which the clients contend most.
         let keeps_idle = draw(2) % 2 == 0 || facts.is_role;
         let workload = Workload {
             rivals_come: busy.rivals_come + if facts.is_job() { Duration::ZERO } else { later },
@@ -224,12 +233,7 @@ impl Conditions<'_> {
 
     /// Returns pairs of base runs, and more runs for their races. Each run of a pair is the one of
     /// several seeds that differs most from the runs before it.
-    pub fn pairs(
-        &self,
-        count: u64,
-        seeds_each: u64,
-        tally: &mut Tally,
-    ) -> Option<(Vec<[Base; 2]>, Vec<Base>)> {
+    pub fn pairs(&self, count: u64, seeds_each: u64, tally: &mut Tally) -> Option<Chosen> {
         let mut known_alone = BTreeSet::new();
         let mut known_busy = BTreeSet::new();
         let mut races = Vec::new();
@@ -256,7 +260,7 @@ impl Conditions<'_> {
         let pairs = (0..count)
             .map(|pair| Some([choose(pair, Side::Alone)?, choose(pair, Side::Busy)?]))
             .collect::<Option<_>>()?;
-        Some((pairs, races))
+        Some(Chosen { pairs, races })
     }
 
     /// Returns one side of a pair under each seed. `None` if a run has no verdict.
@@ -317,6 +321,7 @@ impl Conditions<'_> {
         if !renews_session || !is_plain_mutex {
             return Vec::new();
         }
+        // One client holds the lock, and the other one waits.
         let workload = Workload { clients: 2, ..self.busy(0, alone.workload().seed) };
         let long = Workload { work: facts.usual_lease(), ..*alone.workload() };
         let long = self.watch(long, FIRST_CLIENT, tally);
@@ -398,7 +403,7 @@ impl Conditions<'_> {
         // Faults belong to the times of their seed. So only the rival comes back at another time.
         let idle = part(facts.round.min(old.work + facts.usual_lease() / 2), seed);
         Conditions { faults, ..*self }
-            .watch(Workload { idle: Some((idle, idle)), ..old }, like.place, tally)
+            .watch(Workload { idle: Some(Idle::exactly(idle)), ..old }, like.place, tally)
             .map(Base::around_first_hold)
     }
 
@@ -461,7 +466,7 @@ impl Conditions<'_> {
             let ends = now >= may_end.end || is_done && now >= may_end.start;
             // Growing steps keep the looks few.
             // They make a long run at most 1/64 longer than needed.
-            let step = (now.saturating_sub(workload.opens) / 64).max(AT_ONCE_LEAST);
+            let step = (now.saturating_sub(workload.opens) / 64).max(AT_ONCE.least);
             (!ends).then(|| (now + step).max(workload.opens))
         };
         let experiment =
@@ -490,9 +495,14 @@ impl Conditions<'_> {
     }
 }
 
+/// Whether [`Conditions::in_turn`] gives this seed to a client that is alone.
+pub const fn is_alone_in_turn(seed: u64) -> bool {
+    seed.is_multiple_of(KINDS_IN_TURN)
+}
+
 /// Returns bounds for [`Workload::idle`] that have the same ratio as [`AT_ONCE`].
-fn idle_up_to(most: Duration) -> (Duration, Duration) {
-    (most / 10, most)
+fn idle_up_to(most: Duration) -> Idle {
+    Idle { least: most / 10, most }
 }
 
 /// Returns the wait that moves a step from `due_at` to a renewal. It aims at the next renewal if

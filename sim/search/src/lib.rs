@@ -51,7 +51,7 @@ pub use self::search::first_loss::until_first_loss;
 pub use self::search::{Depth, Findings, Limits, OnLoss, search};
 pub use self::strategy::case::Worst;
 pub use self::strategy::margin::{Goal, Smallest, ladder, narrow, tolerance};
-pub use self::subject::{Experiment, Facts, NEVER, Next, Ran, Subject, Workload};
+pub use self::subject::{Experiment, Facts, Idle, NEVER, Next, Ran, Subject, Workload};
 
 #[cfg(test)]
 mod tests;

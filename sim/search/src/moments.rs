@@ -198,14 +198,26 @@ struct Finder<'h> {
     is_taken: bool,
     /// See [`Moment::is_timed`].
     is_timed: bool,
-    /// The server whose disk has last finished an operation, and when.
-    last_disk: Option<(NodeId, Duration)>,
-    /// The messages on their way to the client, each with the place of its moment.
-    coming: Vec<(MessageId, usize)>,
+    last_disk: Option<DiskDone>,
+    coming: Vec<Coming>,
     /// The client's last request to each node.
     requests: BTreeMap<NodeId, Topic>,
     own_server: Option<NodeId>,
     all: Vec<Moment>,
+}
+
+/// A server's disk has finished an operation.
+#[derive(PartialEq)]
+struct DiskDone {
+    server: NodeId,
+    at: Duration,
+}
+
+/// A message on its way to the client.
+struct Coming {
+    message: MessageId,
+    /// The place of its moment in [`Finder::all`].
+    place: usize,
 }
 
 impl Finder<'_> {
@@ -227,7 +239,7 @@ impl Finder<'_> {
                 self.add(at + INSTANT, Phase::Done, Topic::default(), self.client, follows_input);
             }
             Event::Delivered(id) if is_own => self.client_reads(at, id),
-            Event::DiskDone => self.last_disk = Some((record.node, at)),
+            Event::DiskDone => self.last_disk = Some(DiskDone { server: record.node, at }),
             _ => {}
         }
     }
@@ -257,15 +269,15 @@ impl Finder<'_> {
             is_of_store: self.is_store(record.node) || request.is_some_and(|it| it.is_of_store),
         };
         self.is_timed = false;
-        self.coming.push((id, self.all.len()));
+        self.coming.push(Coming { message: id, place: self.all.len() });
         let follows_input = false;
         self.add(time(record.at) + INSTANT, Phase::Coming, topic, record.node, follows_input);
     }
 
     /// Sets until when the message was unread. A read of the stock can add a moment too.
     fn client_reads(&mut self, at: Duration, id: MessageId) {
-        let Some(entry) = self.coming.iter().position(|(coming, _)| *coming == id) else { return };
-        let (_, place) = self.coming.swap_remove(entry);
+        let Some(entry) = self.coming.iter().position(|it| it.message == id) else { return };
+        let place = self.coming.swap_remove(entry).place;
         self.all[place].unread_until = at - INSTANT;
         let Kind { name, is_of_store, .. } = self.all[place].kind.clone();
         let from = self.history.message(id).from;
@@ -330,7 +342,8 @@ impl Finder<'_> {
             own_server: self.own_server.map(name_of),
             follows_input,
             is_timed: self.is_timed,
-            follows_disk: phase == Phase::Coming && self.last_disk == Some((peer, at - INSTANT)),
+            follows_disk: phase == Phase::Coming
+                && self.last_disk == Some(DiskDone { server: peer, at: at - INSTANT }),
         });
     }
 }

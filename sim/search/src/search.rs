@@ -22,7 +22,7 @@ use rayon::prelude::*;
 
 use crate::attempt::{Shown, Sum, Tally};
 use crate::base::{Base, Hint, Seen};
-use crate::choice::Conditions;
+use crate::choice::{Chosen, Conditions};
 use crate::place::is_of_clock;
 use crate::strategy::case::{self, Worst};
 use crate::strategy::clocks::Noticed;
@@ -40,12 +40,14 @@ const TEN_MINUTES: Duration = Duration::from_secs(600);
 /// The settings of a row have taken effect after this time.
 const SETTLED: Duration = Duration::from_secs(3);
 
-/// Settings such as a load make a run dear. So the clients work for at most this time under them.
+/// Settings such as a load make a run slow. So the clients work for at most this time under them.
 const LONGEST_WORK_UNDER_SETTINGS: Duration = Duration::from_secs(60);
 
-/// The whole search has up to this many pairs of base runs. It chooses each of the first ones among
-/// so many seeds.
+/// The whole search has up to this many pairs of base runs. Only a cheap search comes to the last.
 const MOST_PAIRS: u64 = 10;
+
+/// The search chooses each run of the first pairs among so many seeds. A seed costs only one run
+/// without faults, and the chosen run costs all its attempts.
 const SEEDS_FOR_EACH: u64 = 8;
 
 /// How many base runs a search has.
@@ -218,7 +220,7 @@ impl Bases {
     fn under(conditions: &Conditions<'_>, depth: Depth, tally: &mut Tally) -> Option<Self> {
         let (count, seeds_each) =
             if depth == Depth::Whole { (MOST_PAIRS, SEEDS_FOR_EACH) } else { (1, 1) };
-        let (mut pairs, races) = conditions.pairs(count, seeds_each, tally)?;
+        let Chosen { mut pairs, races } = conditions.pairs(count, seeds_each, tally)?;
         let [first_alone, _] = &pairs[0];
         let mut extra = Vec::from_iter(conditions.ending_before_renewal(first_alone, tally));
         let is_short = depth == Depth::Short;

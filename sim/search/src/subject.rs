@@ -86,16 +86,28 @@ pub struct Workload {
     pub clients: u16,
     /// The time under the lock.
     pub work: Duration,
-    /// The least and the most time between two orders of a client. With `None`, a client that can
-    /// wait for the lock orders only once.
-    pub idle: Option<(Duration, Duration)>,
+    /// With `None`, a client that can wait for the lock orders only once.
+    pub idle: Option<Idle>,
     /// See [`Row::settings`].
     pub settings: &'static [&'static str],
 }
 
 impl Workload {
     pub(crate) fn longest_idle(&self) -> Duration {
-        self.idle.map_or(Duration::ZERO, |(_, most)| most)
+        self.idle.map_or(Duration::ZERO, |it| it.most)
+    }
+}
+
+/// The time between two orders of a client. The client draws it from these bounds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Idle {
+    pub least: Duration,
+    pub most: Duration,
+}
+
+impl Idle {
+    pub const fn exactly(time: Duration) -> Self {
+        Self { least: time, most: time }
     }
 }
 

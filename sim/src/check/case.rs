@@ -97,7 +97,8 @@ impl Case {
         subject: &Simulated<'_>,
         runner: &Runner<'_>,
     ) -> Self {
-        (self.blocked_ms, self.stays_blocked) = (millis(found.blocked.0), found.blocked.1);
+        self.blocked_ms = millis(found.longest_wait.length);
+        self.stays_blocked = found.longest_wait.is_in_vain;
         self.everyday.extend(found.everyday.iter().flat_map(|it| &it.kinds));
         if let Some(shown) = &found.run
             && let Ok(scenario) = subject.scenario(&shown.experiment)

@@ -90,7 +90,7 @@ impl<'s> Simulated<'s> {
                 (workload.work + times::lease_in_reach(s).unwrap_or(LONGEST_ASKING)) / MOST_TRIES;
             let gives_up =
                 !s.lock.waits() || s.shop.lock_use.try_for.is_some() && !s.lock.is_role();
-            s.shop.buyer.browse = match workload.idle {
+            s.shop.buyer.browse = match workload.idle.map(|it| (it.least, it.most)) {
                 idle if gives_up && idle.unwrap_or(s.shop.buyer.browse).1 < tries => {
                     (tries / 2, tries)
                 }

@@ -13,6 +13,7 @@ use crate::time::Mono;
 
 /// The state that a [`BetweenPolls`] shares with its process.
 pub(super) struct NextPoll {
+    /// The end of the wait. The mailbox has it too, but cannot tell it from the deadlines that come later.
     at: Mono,
     wait: RangeInclusive<Duration>,
     timeout: Duration,

@@ -15,6 +15,7 @@ use crate::attempt::Attempt;
 use crate::base::{AT_ONCE, FIRST_CLIENT};
 use crate::choice::Conditions;
 use crate::spot::Spot;
+use crate::subject::Idle;
 use crate::table::NO_FAULT;
 
 /// Clients come seldom under this number of seeds. They stay away for up to this many times the
@@ -92,7 +93,9 @@ fn add_seldom_clients<'s>(
     let can_stay_taken = facts.lease.is_none() && !facts.is_job();
     if worst.level() == Level::Overlaps && can_stay_taken {
         let away = SELDOM * facts.stuck_after;
-        worst.sweep(field, &spots, &|attempt| seldom(attempt, (Duration::ZERO, away), away));
+        worst.sweep(field, &spots, &|attempt| {
+            seldom(attempt, Idle { least: Duration::ZERO, most: away }, away)
+        });
     }
     // A server also ends the idle session of a client that has no lock.
     let least = facts.longest_silence;
@@ -102,6 +105,6 @@ fn add_seldom_clients<'s>(
     // A run lasts for two of the longest rests, so that each client comes back.
     // Twice that length has to fit, since a run goes on until the clients have settled.
     if ends_idle_sessions && !facts.is_job() && 4 * most < facts.longest_run {
-        worst.sweep(field, &spots, &|attempt| seldom(attempt, (least, most), 2 * most));
+        worst.sweep(field, &spots, &|attempt| seldom(attempt, Idle { least, most }, 2 * most));
     }
 }

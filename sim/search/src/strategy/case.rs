@@ -10,10 +10,10 @@ use std::time::Duration;
 use fencepost_product::{Act, Need, Row, Sizes, Target, Then};
 use fencepost_world::judge::{Level, ViolationKind};
 
-use super::{BATCH, ENOUGH_EVENTS, FIRST_ROUND, Field, LATER_ROUND, label, whole_millis};
+use super::{BATCH, FIRST_ROUND, Field, LATER_ROUND, budget, label, whole_millis};
 use crate::attempt::{Attempt, Shown, Sum, Tally, Wanted};
 use crate::base::part;
-use crate::choice::{Conditions, GRANT_SEEDS};
+use crate::choice::{Conditions, GRANT_SEEDS, KINDS_IN_TURN, is_alone_in_turn};
 use crate::clients::State;
 use crate::moments::Kind;
 use crate::place::{Placed, is_cut};
@@ -31,8 +31,7 @@ const FIRST_SIZE: usize = 0;
 pub struct Worst {
     /// The first of the runs with the worst level. If all hold, the one with the longest wait.
     pub run: Option<Shown>,
-    /// The longest time for which a rival was kept from the lock, and whether it never got it.
-    pub blocked: (Duration, bool),
+    pub longest_wait: Wait,
     /// Whether some run has ended without a further grant.
     pub stays_blocked: bool,
     /// For a sum of long delays that fails, the worst run with everyday sizes.
@@ -40,6 +39,22 @@ pub struct Worst {
     /// Where a run has come near to a worse result.
     pub(crate) near_misses: Vec<NearMiss>,
     pub tally: Tally,
+}
+
+/// The time for which a rival was kept from the lock.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Wait {
+    pub length: Duration,
+    /// Whether the rival never got the lock.
+    pub is_in_vain: bool,
+}
+
+/// A row with one of its sizes.
+#[derive(Clone, Copy)]
+pub struct Variant<'r> {
+    pub row: &'r Row,
+    /// The place of the size in the row's list.
+    pub size_place: usize,
 }
 
 /// A fault, and the kind of moment at which only the timing has saved the data from it.
@@ -56,16 +71,16 @@ impl Worst {
     }
 
     pub(crate) fn forget_longest_wait(&mut self) {
-        self.blocked = (Duration::ZERO, false);
+        self.longest_wait = Wait::default();
     }
 
     /// Notes the wait of the rival in a run, and keeps the run if it is the worst so far.
     pub(crate) fn keep(&mut self, shown: Shown) {
-        let (longest_wait, _) = self.blocked;
+        let longest_wait = self.longest_wait.length;
         let waits_longer = shown.blocked > longest_wait;
         let waits_as_long_in_vain = shown.blocked == longest_wait && shown.stays_blocked;
         if waits_longer || waits_as_long_in_vain {
-            self.blocked = (shown.blocked, shown.stays_blocked);
+            self.longest_wait = Wait { length: shown.blocked, is_in_vain: shown.stays_blocked };
         }
         self.stays_blocked |= shown.stays_blocked;
         let is_worse = shown.level() > self.level() || waits_longer && self.level() == Level::Holds;
@@ -119,13 +134,13 @@ impl Worst {
         usual: &Conditions<'_>,
     ) {
         let lease = field.subject.facts().usual_lease();
-        let enough = self.tally.events + ENOUGH_EVENTS;
+        let enough = self.tally.events + budget::USUAL;
         for seed in GRANT_SEEDS {
             if rows[0].target == Target::Client || self.is_done(field, enough) {
                 return;
             }
             let base = usual.at_grant(seed, &mut self.tally);
-            for (row, size_place) in variants(rows) {
+            for Variant { row, size_place } in variants(rows) {
                 self.sweep(field, &field.spots(row, &base), &|attempt| {
                     let size = size_at(&attempt.spot, row, size_place, LATER_ROUND);
                     // Half of a lease is a rough bound for the shortest outage that ends a session.
@@ -155,9 +170,8 @@ impl Worst {
             matches!(it.sizes, Sizes::Between(..)) && matches!(it.act, Act::Kill | Act::PowerLoss)
         };
         let row = rows.iter().filter(is_outage).max_by_key(|it| it.target == Target::Quorum)?;
-        let enough = self.tally.events + 2 * ENOUGH_EVENTS;
-        // In these turns, the client is alone.
-        for seed in MORE_SEEDS.filter(|it| it.is_multiple_of(3)) {
+        let enough = self.tally.events + budget::RANDOM_RECONNECTS;
+        for seed in MORE_SEEDS.filter(|it| is_alone_in_turn(*it)) {
             if self.is_done(field, enough) {
                 break;
             }
@@ -189,7 +203,7 @@ impl Worst {
     ) -> Option<()> {
         let row =
             rows.iter().find(|it| it.target == Target::Master && it.act == Act::CutFromServers)?;
-        let enough = self.tally.events + 2 * ENOUGH_EVENTS;
+        let enough = self.tally.events + budget::RANDOM_RECONNECTS;
         for seed in MORE_SEEDS {
             if self.is_done(field, enough) {
                 break;
@@ -211,17 +225,17 @@ impl Worst {
         usual: &Conditions<'_>,
         slow: Option<Sum>,
     ) {
-        // A miss costs most if the case would pass, so it gets five times the usual effort of 3.
-        let effort = if self.level() == Level::Holds { 15 } else { 3 };
-        let enough = self.tally.events + effort * ENOUGH_EVENTS;
+        let effort = if self.level() == Level::Holds { budget::FACTOR_IF_CASE_HOLDS } else { 1 };
+        let enough = self.tally.events + effort * budget::NEAR_MISSES;
         // The usual effort ends with `MORE_SEEDS`. More effort needs further seeds.
-        for seed in MORE_SEEDS.start..MORE_SEEDS.end * effort / 3 {
+        for seed in MORE_SEEDS.start..MORE_SEEDS.end * effort {
             if self.near_misses.is_empty() || self.is_done(field, enough) {
                 return;
             }
             // Each near miss meets a client that is alone, and both kinds of busy clients.
+            let turn = (seed / KINDS_IN_TURN) as usize;
             let NearMiss { row, size, kind } =
-                self.near_misses[seed as usize / 3 % self.near_misses.len()].clone();
+                self.near_misses[turn % self.near_misses.len()].clone();
             let base = usual.in_turn(seed, &mut self.tally);
             let mut spots = field.spots(&row, &base);
             spots.retain(|spot| spot.moment.kind == kind);
@@ -241,7 +255,7 @@ pub fn race_failover(
     slow: Option<Sum>,
 ) -> Option<()> {
     let facts = field.subject.facts();
-    let enough = worst.tally.events + 6 * ENOUGH_EVENTS;
+    let enough = worst.tally.events + budget::FAILOVER_RACE;
     let race = facts.failover_race()?;
     let length = |it| facts.length(it, usual.work);
     for seed in MORE_SEEDS {
@@ -250,8 +264,8 @@ pub fn race_failover(
             Sizes::Between(least, most) => (length(least)..length(most)).contains(&size),
             _ => row.target == Target::Master && is_cut(row.act),
         };
-        // A row stays for three seeds, so that it meets each kind of base run of `in_turn`.
-        let turn = seed as usize / 3;
+        // A row stays until it has met each kind of base run.
+        let turn = (seed / KINDS_IN_TURN) as usize;
         let Some(row) = rows.iter().filter(may_last).cycle().nth(turn) else { continue };
         if worst.is_done(field, enough) {
             continue;
@@ -279,15 +293,14 @@ pub fn worst(field: &Field<'_>, rows: &[Row], slow: Option<Sum>) -> Worst {
     let facts = field.subject.facts();
     let variants = variants(rows);
     for round in 0..field.pairs.len() {
-        for (place, (row, size_place)) in variants.iter().enumerate() {
+        for (place, &Variant { row, size_place }) in variants.iter().enumerate() {
             // A client of an ensemble gets its server by chance. A fault with one size would meet
             // only one choice.
             let is_by_chance = variants.len() == 1 && facts.leader_event.is_some();
             let needed_rounds = if is_by_chance && slow.is_none() { 2 } else { 1 };
             let is_needed = round < needed_rounds;
             let is_near = worst.level() == Level::Overlaps && !worst.near_misses.is_empty();
-            // Another pair may turn a near miss into lost data, so such a case gets more events.
-            let enough = if is_near { 4 * ENOUGH_EVENTS } else { ENOUGH_EVENTS / 2 };
+            let enough = if is_near { budget::CASE_WITH_NEAR_MISS } else { budget::CASE };
             let is_over_budget = !is_needed && worst.tally.events > enough;
             if is_over_budget || worst.has_ended(field) {
                 return worst;
@@ -295,7 +308,7 @@ pub fn worst(field: &Field<'_>, rows: &[Row], slow: Option<Sum>) -> Worst {
             worst.tally.pairs = round + 1;
             let spots = field.spots(row, field.hinted(row).chain(field.pair(place, round)));
             worst.sweep(field, &spots, &|attempt| {
-                let size = size_at(&attempt.spot, row, *size_place, round);
+                let size = size_at(&attempt.spot, row, size_place, round);
                 attempt_at(attempt, field, row, size, slow);
             });
         }
@@ -303,10 +316,12 @@ pub fn worst(field: &Field<'_>, rows: &[Row], slow: Option<Sum>) -> Worst {
     worst
 }
 
-/// Returns each row with the place of each of its sizes.
-pub fn variants(rows: &[Row]) -> Vec<(&Row, usize)> {
+/// Returns each row with each of its sizes.
+pub fn variants(rows: &[Row]) -> Vec<Variant<'_>> {
     let count = |row: &Row| if let Sizes::Each(all) = row.sizes { all.len() } else { 1 };
-    rows.iter().flat_map(|row| (0..count(row)).map(move |place| (row, place))).collect()
+    rows.iter()
+        .flat_map(|row| (0..count(row)).map(move |size_place| Variant { row, size_place }))
+        .collect()
 }
 
 /// Returns the length of a fault at a spot. `size_place` comes from [`variants`]. In the first

@@ -16,7 +16,7 @@ use std::time::Duration;
 use fencepost_product::{Need, Row, Sizes};
 use fencepost_world::judge::{Level, ViolationKind};
 
-use super::{BATCH, ENOUGH_EVENTS, FIRST_ROUND, Field, label, whole_millis};
+use super::{BATCH, FIRST_ROUND, Field, budget, label, whole_millis};
 use crate::attempt::{Attempt, Shown, Tally, Wanted};
 use crate::base::Base;
 use crate::choice::Conditions;
@@ -276,11 +276,11 @@ impl<'s> MarginSearch<'s> {
     fn on_other_pairs(&mut self, rows: &[Row], most: Duration, ladder: &[Duration]) {
         let field = self.field;
         for round in 1..field.pairs.len() {
-            if round >= field.chosen().len() && self.found.tally.events < ENOUGH_EVENTS {
+            if round >= field.chosen().len() && self.found.tally.events < budget::USUAL {
                 self.just_below(rows, most, &field.pairs[round], round);
             }
             for (place, size) in ladder.iter().enumerate() {
-                if self.found.tally.events < ENOUGH_EVENTS {
+                if self.found.tally.events < budget::USUAL {
                     self.climb(rows, *size, field.pair(place, round));
                 }
             }

@@ -8,6 +8,7 @@
 //! A strategy cannot find a failure that needs a moment which none of its base runs has, or a seed
 //! beyond its budget.
 
+mod budget;
 pub mod calm;
 pub mod case;
 pub mod clocks;
@@ -20,21 +21,13 @@ use fencepost_product::Row;
 use fencepost_world::judge::Level;
 use rayon::prelude::*;
 
+use self::budget::MOST_EVENTS;
 use crate::attempt::{Attempt, Shown, Tally, Wanted};
 use crate::base::Base;
 use crate::choice::CHOSEN_PAIRS;
 use crate::search::Limits;
 use crate::spot::Spot;
 use crate::subject::Subject;
-
-/// A margin or a case ends early when its runs have taken this many events. It is then not judged.
-const MOST_EVENTS: u64 = 40_000_000;
-
-/// Each size of a fault meets one pair of base runs. It meets the other pairs too, until the runs
-/// of its margin or case have taken this many events.
-/// A step with a budget of its own takes a multiple of this.
-/// Its factor is a rough weight, which trades time for the chance to meet a rare race.
-pub const ENOUGH_EVENTS: u64 = 500_000;
 
 /// This many attempts run side by side. The number is fixed, so that the result does not depend on
 /// the threads.

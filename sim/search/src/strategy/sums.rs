@@ -10,8 +10,8 @@ use std::time::Duration;
 
 use fencepost_product::{Act, Row, Target};
 
-use super::case::{Worst, size_at, variants};
-use super::{ENOUGH_EVENTS, FIRST_ROUND, Field, LATER_ROUND, REQUIRED_PAIRS, label, whole_millis};
+use super::case::{Variant, Worst, size_at, variants};
+use super::{FIRST_ROUND, Field, LATER_ROUND, REQUIRED_PAIRS, budget, label, whole_millis};
 use crate::attempt::{Attempt, Sum};
 use crate::base::{Base, mixed, part};
 use crate::choice::{Conditions, DRAWN_SEEDS};
@@ -23,13 +23,15 @@ use crate::table::{ALL_LIMITS, CUT, PAUSE, SERVER_AHEAD};
 const SLOW_MESSAGE: Row = Row { act: Act::SlowMessage, ..CUT };
 
 /// The first base run meets a slow message of this many sizes, each an eighth below the last.
+/// They reach down to about a third of the longest cut.
 const SLOW_SIZES: u32 = 8;
 
 /// Adds the runs in which the faults come in one order or another.
 pub fn add_orders(worst: &mut Worst, field: &Field<'_>, sum: Sum) {
     let before = worst.tally.events;
     for (round, pair) in field.pairs.iter().enumerate() {
-        if round >= REQUIRED_PAIRS && worst.tally.events - before > 2 * ENOUGH_EVENTS {
+        let is_over_budget = worst.tally.events - before > budget::ORDERS_OF_SUM;
+        if round >= REQUIRED_PAIRS && is_over_budget {
             break;
         }
         worst.tally.pairs = worst.tally.pairs.max(round + 1);
@@ -70,7 +72,7 @@ fn add_slow_grants(worst: &mut Worst, field: &Field<'_>, sum: Sum) {
 
 /// Adds runs with drawn times, each with the longest pause or the longest cut alone.
 pub fn add_drawn(worst: &mut Worst, field: &Field<'_>, conditions: &Conditions<'_>, sum: Sum) {
-    let enough = worst.tally.events + 3 * ENOUGH_EVENTS;
+    let enough = worst.tally.events + budget::SUM_AT_DRAWN_TIMES;
     for seed in DRAWN_SEEDS {
         if worst.is_done(field, enough) {
             return;
@@ -95,11 +97,11 @@ pub fn add_case(
     rows: &[Row],
     sum: Sum,
 ) {
-    let enough = worst.tally.events + ENOUGH_EVENTS * 3 / 2;
+    let enough = worst.tally.events + budget::CASE_WITH_DELAY;
     let mut all = variants(rows);
     // These cases have used up a limit already.
-    all.retain(|(row, _)| !matches!(row.act, Act::Pause | Act::LateWrite));
-    for (seed, (case, size_place)) in DRAWN_SEEDS.zip(all.into_iter().cycle()) {
+    all.retain(|it| !matches!(it.row.act, Act::Pause | Act::LateWrite));
+    for (seed, Variant { row: case, size_place }) in DRAWN_SEEDS.zip(all.into_iter().cycle()) {
         if worst.is_done(field, enough) || (sum.cut + sum.pause).is_zero() {
             return;
         }

@@ -5,7 +5,7 @@ mod fit;
 
 use std::collections::BTreeMap;
 
-use fencepost_search::Workload;
+use fencepost_search::{Idle, Workload};
 
 use self::files::Row;
 use self::fit::{Fit, Tolerance};
@@ -128,12 +128,13 @@ fn search(question: &Question, run: &Run) -> Vec<Row> {
     let results = in_words(&found);
     let mut harsher = Vec::from_iter(results.keys().copied());
     harsher.retain(|name| is_harsher(question, run, name, &results[name]));
+    let at_most_rest = |it: Idle| Idle { least: it.least.min(REST), most: it.most.min(REST) };
     // `check` also tries shorter holds, longer rests, later rivals and a third client. A driver has none of them.
     let as_driver = |it: Workload| Workload {
         work: found.holds[0],
         rivals_come: it.opens,
         clients: it.clients.min(COPIES),
-        idle: Some(it.idle.map_or((REST, REST), |(least, most)| (least.min(REST), most.min(REST)))),
+        idle: Some(it.idle.map_or(Idle::exactly(REST), at_most_rest)),
         ..it
     };
     let mut again = BTreeMap::new();

@@ -14,7 +14,7 @@ use crate::base::{FIRST_CLIENT, part};
 use crate::choice::{Conditions, DRAWN_SEEDS, GRANT_SEEDS};
 use crate::moments::Kind;
 use crate::place::is_of_clock;
-use crate::strategy::ENOUGH_EVENTS;
+use crate::strategy::budget;
 use crate::table::EVERYDAY;
 
 impl MarginSearch<'_> {
@@ -55,9 +55,7 @@ impl MarginSearch<'_> {
             // Three times the size of a near miss reaches beyond TCP's next try.
             let near = self.leads.first().map(|lead| lead.size + part(2 * lead.size, seed));
             let Some(size) = margin.map(|it| it * 9 / 10 - further(it)).or(near) else { return };
-            // Few seeds have the right holder, so one budget is too little.
-            // Three is a rough number.
-            if self.found.tally.events > budget_from + 3 * ENOUGH_EVENTS {
+            if self.found.tally.events > budget_from + budget::LATE_RELEASES {
                 return;
             }
             let busy = conditions.busy(seed, seed);
@@ -90,8 +88,8 @@ impl MarginSearch<'_> {
                 known_margin = margin;
                 budget_from = self.found.tally.events;
             }
-            // A cut also changes the order of messages, so it gets twice the budget.
-            let enough = ENOUGH_EVENTS * if row.act == Act::Cut { 2 } else { 1 };
+            let enough =
+                if row.act == Act::Cut { budget::CUT_AT_DRAWN_TIMES } else { budget::USUAL };
             if self.found.tally.events > budget_from + enough {
                 return;
             }
@@ -110,7 +108,7 @@ impl MarginSearch<'_> {
     fn at_more_grants(&mut self, rows: &[Row], conditions: &Conditions<'_>) {
         let Some(row) = rows.first().filter(|it| it.act == Act::Cut) else { return };
         let lease = self.field.subject.facts().usual_lease();
-        let enough = self.found.tally.events + ENOUGH_EVENTS;
+        let enough = self.found.tally.events + budget::USUAL;
         for seed in GRANT_SEEDS {
             let open =
                 self.goals().iter().map(|goal| self.found.below(*goal)).max().unwrap_or_default();
@@ -127,7 +125,7 @@ impl MarginSearch<'_> {
 
     /// Repeats each lead on base runs like its own, at a size below the margin.
     fn under_more_seeds(&mut self, conditions: &Conditions<'_>) {
-        let enough = self.found.tally.events + ENOUGH_EVENTS;
+        let enough = self.found.tally.events + budget::USUAL;
         for seed in MORE_SEEDS {
             for Lead { row, base, kind, goal, size, has_shown_goal } in self.leads.clone() {
                 let below = self.found.below(goal);
