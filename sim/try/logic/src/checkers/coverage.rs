@@ -13,7 +13,7 @@ use fencepost_world::judge::{self, Level, Verdict, ViolationKind};
 use super::deaths::left_out;
 use super::findings::{Doubt, Inconclusive, doubt};
 use crate::lease::Expiry;
-use crate::log::{End, Log, Observations};
+use crate::log::{End, FailingWrite, Log, Observations};
 use crate::plan::{Role, Trigger};
 use crate::settings::Settings;
 use crate::step::Step;
@@ -127,10 +127,10 @@ impl Coverage<'_> {
     fn unseen(&self) -> Option<Doubt> {
         const USE_SERVERS: &str = "Take the lock on the servers of the run, such as `REDIS_URL`.";
         let is_command = |it: &Step| it.kind.phase == Phase::Sent && !it.kind.request.is_of_shop;
+        let uses_lock = self.log.lock.is_asked || self.observations.lines.has_any;
+        let has_commands = || self.log.steps.iter().any(is_command);
         // In real time, a lock can be on a server that no fault reaches.
-        let is_elsewhere = self.log.span.time == Time::Real
-            && (self.log.lock.is_asked || self.observations.lines.has_any)
-            && !self.log.steps.iter().any(is_command);
+        let is_elsewhere = self.log.span.time == Time::Real && uses_lock && !has_commands();
         if self.log.plan.reading.infers_holds && !self.log.has_grants() {
             Some(doubt(
                 "fencepost saw no grant, so it could not aim a fault.",
@@ -165,7 +165,7 @@ impl Coverage<'_> {
     }
 
     fn failing_write(&self) -> Option<Doubt> {
-        let (name, error) = self.observations.statements.failing_write()?;
+        let FailingWrite { name, error } = self.observations.statements.failing_write()?;
         Some(doubt(
             format!("`{name}` never succeeded: {error}"),
             "Correct the program, or the tables of `--setup`.",

@@ -30,8 +30,7 @@ pub fn evidence(settings: &Settings, log: &Log) -> Evidence {
     let mut meetings = 0;
     let mut last_writers = BTreeMap::new();
     let keys = log.lock_keys();
-    let committed =
-        log.traffic.committed().into_iter().map(|(place, _)| &log.traffic.exchanges[place]);
+    let committed = log.traffic.committed().into_iter().map(|it| it.write);
     for exchange in committed.filter(|it| !written_data(&it.request, &keys).is_empty()) {
         let mut has_met = false;
         for access in exchange.request.accesses.iter().filter(|it| !keys.contains(&*it.place)) {
@@ -122,7 +121,8 @@ fn cut_off(settings: &Settings, log: &Log) -> Option<Doubt> {
     };
     // The other ends have doubts of their own. A series ends its load once the copies are stuck.
     let is_cut = log.traffic.is_load_cut_off && matches!(log.span.end, End::Calm | End::Limit);
-    (is_cut && log.plan.series().is_none() && log.rounds.played.is_empty())
+    let is_undisturbed_by_search = log.plan.series().is_none() && log.rounds.played.is_empty();
+    (is_cut && is_undisturbed_by_search)
         .then(|| doubt("The run ended before its load did.", next_step))
 }
 
@@ -141,13 +141,13 @@ fn unreadable(settings: &Settings, log: &Log) -> Option<Doubt> {
 
 /// The orders can all roll back or match no row while a lease row, a token or a log is committed.
 fn uncommitted(settings: &Settings, log: &Log, evidence: &Evidence) -> Option<Doubt> {
-    if !settings.has_verify || log.observations.shop.is_used || !has_whole_traffic(log) {
+    let is_judged_by_verify = settings.has_verify && !log.observations.shop.is_used;
+    if !is_judged_by_verify || !has_whole_traffic(log) {
         return None;
     }
     let exchanges = &log.traffic.exchanges;
     let keys = log.lock_keys();
-    let committed =
-        Vec::from_iter(log.traffic.committed().iter().map(|(place, _)| &exchanges[*place].request));
+    let committed = Vec::from_iter(log.traffic.committed().iter().map(|it| &it.write.request));
     let data = BTreeSet::from_iter(committed.iter().flat_map(|it| written_data(it, &keys)));
     let statements = BTreeSet::from_iter(committed.iter().map(|it| &it.statement));
     let is_verified = |request: &Request| {

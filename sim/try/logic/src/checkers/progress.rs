@@ -23,7 +23,7 @@ use super::findings::{CheckerResult, Patience, Stuck};
 use super::safety::why_no_holds;
 use crate::bounds::{Bounds, LEAST_STUCK};
 use crate::lease::{Expiry, LONGEST_LEASE};
-use crate::log::{Leftover, Log, kept};
+use crate::log::{Leftover, Log, Standstill, StrayRelease, kept};
 use crate::plan::Faults;
 use crate::settings::Settings;
 use crate::step::{Step, longest_rest, usual_hold};
@@ -151,10 +151,12 @@ fn has_leader(log: &Log, until: SimTime, wait: Duration) -> bool {
             && kind.state == State::Holding
             && kind.request.is_of_shop == log.observations.shop.is_used
     };
-    log.lock.last.lease().is_some()
-        && !forgotten_locks(log).any(|it| it.until.is_some())
-        && !steps_of_last(wait).any(|it| it.is_release)
-        && steps_of_last(wait / 2).any(is_work)
+    let has_lease = log.lock.last.lease().is_some();
+    let has_forgotten_lock_expired = || forgotten_locks(log).any(|it| it.until.is_some());
+    let has_release = || steps_of_last(wait).any(|it| it.is_release);
+    // A holder that hangs may have worked early in the wait. Half of it is a rough bound for that.
+    let still_works = || steps_of_last(wait / 2).any(is_work);
+    has_lease && !has_forgotten_lock_expired() && !has_release() && still_works()
 }
 
 /// Returns the releases that a copy has never sent, or has sent where they free nothing.
@@ -168,8 +170,8 @@ fn missing_releases(settings: &Settings, log: &Log) -> Vec<Stuck> {
     let is_before_faults =
         |at: SimTime| log.run.faults.iter().all(|it| it.began_at.is_none_or(|began| began > at));
     let stray =
-        log.observations.statements.stray_release.iter().filter(|(_, at, _)| is_before_faults(*at));
-    let stray = stray.map(|(copy, at, statement)| {
+        log.observations.statements.stray_release.iter().filter(|it| is_before_faults(it.at));
+    let stray = stray.map(|StrayRelease { copy, at, name: statement }| {
         let name = &settings.copies[*copy];
         let detail = format!(
             "{name} sent `{statement}` on a connection that never asked for the lock, so it released nothing"
@@ -215,18 +217,18 @@ pub fn lockout(log: &Log, is_endless: bool) -> Option<Stuck> {
 /// Returns the end of a program's work without any fault: a copy waits for another one that does
 /// nothing.
 fn hang(settings: &Settings, log: &Log) -> Option<Stuck> {
-    let (copy, since) = log
+    let Standstill { waiter: copy, since } = log
         .observations
         .standstill(&log.lock.last)
-        .filter(|(copy, _)| log.made.is_empty() && log.copies[*copy].ended.is_none())?;
+        .filter(|it| log.made.is_empty() && log.copies[it.waiter].ended.is_none())?;
     let is_work =
         |it: &Step| it.kind.request.is_order() || it.kind.request.purpose() == Some(Purpose::Write);
     // Work that had begun before the standstill may still write. So only later writes count.
     // Half of the wait is a rough bound for that.
     let has_work = log.steps.iter().any(|it| it.at > since + LONGEST_LEASE / 2 && is_work(it));
-    let awaited = log.observations.statements.blocked().filter(|(waiter, _)| *waiter == copy);
+    let awaited = log.observations.statements.blocked().filter(|it| it.copy == copy);
     let awaited = match awaited {
-        Some((_, statement)) => format!("the answer to `{}`", statement.name),
+        Some(it) => format!("the answer to `{}`", it.statement.name),
         None => "the lock".to_owned(),
     };
     let name = &settings.copies[copy];

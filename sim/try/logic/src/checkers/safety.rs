@@ -90,9 +90,9 @@ fn has_lasting_harm(log: &Log) -> bool {
     let (lost, kept): (Vec<&Hold>, Vec<_>) =
         holds.iter().partition(|it| overtaken_at(it).is_some());
     let lost = Vec::from_iter(lost.into_iter().filter(is_undisturbed));
-    !lost.is_empty()
-        && lost.into_iter().all(is_of_victim)
-        && kept.iter().any(|it| it.until > it.from + lease)
+    let have_only_victims_lost = !lost.is_empty() && lost.into_iter().all(is_of_victim);
+    let is_renewed = |it: &&Hold| it.until > it.from + lease;
+    have_only_victims_lost && kept.iter().any(is_renewed)
 }
 
 fn failed_verify(log: &Log) -> Option<Violation> {

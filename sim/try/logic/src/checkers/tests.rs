@@ -6,7 +6,7 @@ use fencepost_world::judge::ViolationKind::{self, *};
 
 use super::{Findings, VERIFY, check, has_nothing_to_judge};
 use crate::lease::Expiry;
-use crate::log::{End, Leftover, Log, Verification};
+use crate::log::{End, Leftover, Log, StrayRelease, Verification};
 use crate::plan::{Named, Trigger};
 use crate::settings::Settings;
 use crate::testing::{Stage, at, log, ms, named, names, settings, with};
@@ -369,7 +369,8 @@ fn after_a_fault_on_the_servers_a_stuck_lock_needs_up_to_30_seconds_more() {
 fn a_stray_release_is_a_stuck_lock_unless_a_fault_came_before_it() {
     let stray = |log| {
         found(&with(log, |it: &mut Log| {
-            it.observations.statements.stray_release = Some((0, at(300), String::new()))
+            let stray = StrayRelease { copy: 0, at: at(300), name: String::new() };
+            it.observations.statements.stray_release = Some(stray)
         }))
     };
     assert_eq!(stray(log(SOUND)), [StuckLock]);

@@ -78,11 +78,18 @@ pub struct Aftermath {
     pub near_miss: Option<NearMiss>,
     /// How long after the fault's beginning the copy has sent a late release, and has asked again
     /// behind it.
-    pub behind: Option<[Duration; 2]>,
+    pub behind: Option<Behind<Duration>>,
     /// The time from the fault, or from the end of a hold, until the next grant or the end of the
     /// attempt.
     pub blocked: Duration,
     pub first_grant: Option<SimTime>,
+}
+
+/// The times of a late release, and of the first request for the lock that its copy sent after it.
+#[derive(Clone, Copy, Debug)]
+pub struct Behind<T> {
+    pub released: T,
+    pub asked_again: T,
 }
 
 /// Why an attempt may have done no harm only by chance.

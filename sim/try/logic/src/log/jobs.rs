@@ -62,6 +62,12 @@ pub struct SentStep {
     pub exchange: usize,
 }
 
+/// What a request would be if its copy sent it now.
+pub struct NextStep {
+    pub step: StepId,
+    pub begins_job: bool,
+}
+
 #[derive(Clone, Copy, Debug)]
 pub struct Work {
     /// The place of the job's kind in the workload.
@@ -153,15 +159,16 @@ impl Jobs {
         traffic: &Traffic,
         workload: &Workload,
         now: SimTime,
-    ) -> (StepId, bool) {
+    ) -> NextStep {
         let shape = request.shape();
         let fleet = &workload.fleets[workload.fleet_of(copy)];
         let id = |nth| StepId { request: request.statement.name.clone(), shape, nth };
-        let first_of_shape = || id(0);
+        let first_of_shape = |begins_job| NextStep { step: id(0), begins_job };
         let is_opening = fleet.opening == Some(shape);
-        let Some(job) = self.open_job(copy) else { return (first_of_shape(), is_opening) };
+        let Some(job) = self.open_job(copy) else { return first_of_shape(is_opening) };
         let Some(last) = job.steps.last().map(|it| &traffic.exchanges[it.exchange]) else {
-            return (first_of_shape(), false);
+            let begins_job = false;
+            return first_of_shape(begins_job);
         };
         let is_retry = last.request.shape() == shape
             && last.server == server
@@ -181,7 +188,7 @@ impl Jobs {
         // After `NOSCRIPT`, the same job sends its request again.
         let begins_job = is_opening && is_turn_over && !last.lacks_script();
         if begins_job {
-            return (first_of_shape(), true);
+            return first_of_shape(begins_job);
         }
         let earlier = job.steps.iter().rfind(|it| it.id.shape == shape);
         let nth = match earlier {
@@ -189,7 +196,7 @@ impl Jobs {
             Some(step) if is_retry => step.id.nth,
             Some(step) => step.id.nth + 1,
         };
-        (id(nth), false)
+        NextStep { step: id(nth), begins_job: false }
     }
 
     /// Ends the last job of a copy, and begins its next one.
@@ -235,7 +242,7 @@ impl Jobs {
             .map(|last| &traffic.exchanges[*last]);
         let is_in_batch =
             last.is_some_and(|it| (it.connection, it.sent) == (exchange.connection, *sent));
-        let (step, begins_job) =
+        let NextStep { step, begins_job } =
             self.next_step(*copy, request, &exchange.server, traffic, workload, *sent);
         if begins_job && !is_in_batch {
             self.begin(*copy, None, *sent);
@@ -296,10 +303,7 @@ impl Jobs {
             return;
         }
         let settled = job.exchanges.iter().copied().filter(|it| !self.open.contains_key(it));
-        let committed = traffic
-            .committed_among(settled)
-            .into_iter()
-            .map(|(write, _)| &traffic.exchanges[write].request);
+        let committed = traffic.committed_among(settled).into_iter().map(|it| &it.write.request);
         job.writes = committed
             .filter(|it| workload.roles.of(it) == Role::Write)
             .map(Request::shape)

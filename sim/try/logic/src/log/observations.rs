@@ -60,14 +60,20 @@ pub struct ShopUse {
     pub wrote_outside: Option<(usize, SimTime)>,
 }
 
+/// A time in which a copy waits, and no copy begins any work.
+pub struct Standstill {
+    pub waiter: usize,
+    pub since: SimTime,
+}
+
 impl Observations {
     /// Returns a copy that waits for another one's work, and since when no copy has begun any. A lock that has never been
     /// released may be a leader's.
-    pub fn standstill(&self, lock: &LockState) -> Option<(usize, SimTime)> {
+    pub fn standstill(&self, lock: &LockState) -> Option<Standstill> {
         let has_turns = lock.is_held() && self.contention.last_release > SimTime::ZERO;
         let waiter = lock.copies.iter().position(|it| has_turns && it.waits_since.is_some());
-        let copy = waiter.or(self.statements.blocked().map(|(copy, _)| *copy))?;
+        let waiter = waiter.or(self.statements.blocked().map(|it| it.copy))?;
         let has_grants = self.contention.first_grant.is_some();
-        has_grants.then_some((copy, self.contention.last_grant))
+        has_grants.then_some(Standstill { waiter, since: self.contention.last_grant })
     }
 }

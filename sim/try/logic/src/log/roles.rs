@@ -164,7 +164,8 @@ fn undone(sequence: &Sequence<'_>, verified: &BTreeSet<u64>) -> Vec<(u64, Role)>
         let turns = sequence.split(|it| it.shape == take).filter_map(|it| it.last());
         let ended = turns.clone().filter(|it| it.shape == shape).count();
         let ends_most_turns = 2 * ended > turns.count();
-        // A leader renews many times after one take.
+        // A leader renews many times after one take. The factor 2 is a rough bound.
+        // With a much larger one, such a renewal would pass for a release.
         let is_last_of_turn = ends_most_turns && own.len() <= 2 * takes;
         // `--verify` may ask the service, and name no table.
         let may_be_verified =

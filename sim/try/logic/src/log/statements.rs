@@ -14,7 +14,7 @@ pub struct Statements {
     /// The statements of each copy's job.
     current: BTreeMap<usize, BTreeSet<Statement>>,
     /// The copy and the statement of each connection that waits for an answer.
-    unanswered: BTreeMap<ConnectionId, (usize, Statement)>,
+    unanswered: BTreeMap<ConnectionId, Unanswered>,
     /// The connections that have asked for a lock of their session. Each has its copy until it sends a release.
     lockers: BTreeMap<ConnectionId, Option<usize>>,
     /// The SQL for which a server has synced its disk although the text shows no write, as for a view that calls a function.
@@ -22,7 +22,27 @@ pub struct Statements {
     /// The first error of each write, until it succeeds once.
     errors: BTreeMap<Statement, Option<String>>,
     /// The first release that a copy has sent on a connection which cannot have the lock.
-    pub stray_release: Option<(usize, SimTime, String)>,
+    pub stray_release: Option<StrayRelease>,
+}
+
+#[derive(Clone, Debug)]
+pub struct Unanswered {
+    pub copy: usize,
+    pub statement: Statement,
+}
+
+#[derive(Clone, Debug)]
+pub struct StrayRelease {
+    pub copy: usize,
+    pub at: SimTime,
+    /// The name of its statement.
+    pub name: String,
+}
+
+pub struct FailingWrite {
+    /// The name of its statement.
+    pub name: String,
+    pub error: String,
 }
 
 impl Statements {
@@ -43,12 +63,13 @@ impl Statements {
                 if let Some(locker) = self.lockers.get_mut(&connection) {
                     *locker = None;
                 } else if self.lockers.values().any(|it| *it == Some(copy)) {
-                    self.stray_release.get_or_insert((copy, at, statement.name.clone()));
+                    let name = statement.name.clone();
+                    self.stray_release.get_or_insert(StrayRelease { copy, at, name });
                 }
             }
             _ => {}
         }
-        self.unanswered.insert(connection, (copy, statement.clone()));
+        self.unanswered.insert(connection, Unanswered { copy, statement: statement.clone() });
     }
 
     /// Notes the error or the hidden write that an answer shows, and returns whether a job begins
@@ -59,7 +80,9 @@ impl Statements {
         error: Option<String>,
         is_synced: bool,
     ) -> bool {
-        let Some((copy, statement)) = self.unanswered.remove(&connection) else { return false };
+        let Some(Unanswered { copy, statement }) = self.unanswered.remove(&connection) else {
+            return false;
+        };
         if matches!(statement.purpose, Purpose::Write | Purpose::Commit) {
             match error {
                 None => _ = self.errors.insert(statement.clone(), None),
@@ -81,15 +104,17 @@ impl Statements {
     }
 
     /// Returns a copy whose SQL has no answer yet, and that statement. A standby may wait for the lock of a session for ever.
-    pub fn blocked(&self) -> Option<&(usize, Statement)> {
-        self.unanswered.values().find(|(_, sent)| sent.is_sql() && !sent.is_of_session_lock)
+    pub fn blocked(&self) -> Option<&Unanswered> {
+        self.unanswered
+            .values()
+            .find(|it| it.statement.is_sql() && !it.statement.is_of_session_lock)
     }
 
-    /// Returns the name and the error of a write that has never succeeded.
-    pub fn failing_write(&self) -> Option<(String, String)> {
-        self.errors
-            .iter()
-            .find_map(|(statement, error)| Some((statement.name.clone(), error.clone()?)))
+    /// Returns a write that has never succeeded.
+    pub fn failing_write(&self) -> Option<FailingWrite> {
+        self.errors.iter().find_map(|(statement, error)| {
+            Some(FailingWrite { name: statement.name.clone(), error: error.clone()? })
+        })
     }
 
     /// Whether a copy's job has written something, so that its end could leave half of an order.

@@ -32,7 +32,7 @@ fn a_write_counts_as_failing_until_it_succeeds_once() {
     let (write, mut jobs) = (Statement::new("UPDATE", Purpose::Write), Statements::default());
     let errors = [Some("first"), Some("second"), None, Some("third")].map(|error| {
         ask(&mut jobs, &write, error, false);
-        jobs.failing_write().map(|it| it.1).unwrap_or_default()
+        jobs.failing_write().map(|it| it.error).unwrap_or_default()
     });
     assert_eq!(errors, ["first", "first", "", ""]);
 }
@@ -54,7 +54,7 @@ fn the_release_of_a_session_lock_on_another_connection_is_a_stray_one() {
         let mut jobs = Statements::default();
         jobs.sent(0, FIRST, &sql("SELECT pg_advisory_lock(1)"), at(0));
         jobs.sent(copy, ConnectionId(connection), &sql("SELECT pg_advisory_unlock(1)"), at(5));
-        assert_eq!(jobs.stray_release.map(|it| it.1), expected);
+        assert_eq!(jobs.stray_release.map(|it| it.at), expected);
     }
 }
 

@@ -7,6 +7,16 @@ use fencepost_protocols::{Control, Reply};
 
 use super::traffic::{Exchange, Traffic};
 
+/// A write that has taken effect.
+#[derive(Clone, Copy, Debug)]
+pub struct Committed<'t> {
+    /// The place of the write among the exchanges.
+    pub place: usize,
+    pub write: &'t Exchange,
+    /// The request that has committed it. That is the write itself if it is in no transaction.
+    pub commit: &'t Exchange,
+}
+
 #[derive(Default)]
 struct Transaction<'t> {
     is_open: bool,
@@ -23,22 +33,23 @@ struct Savepoint<'t> {
 }
 
 impl Traffic {
-    /// Returns the place of each write that has taken effect, with the request that has committed it. They are in the
-    /// order of these commits.
-    pub fn committed(&self) -> Vec<(usize, &Exchange)> {
+    /// Returns the writes that have taken effect, in the order of their commits.
+    pub fn committed(&self) -> Vec<Committed<'_>> {
         self.committed_among(0..self.exchanges.len())
     }
 
     /// The same for the requests at these places.
-    pub fn committed_among(&self, places: impl Iterator<Item = usize>) -> Vec<(usize, &Exchange)> {
+    pub fn committed_among(&self, places: impl Iterator<Item = usize>) -> Vec<Committed<'_>> {
         let (mut all, mut prepared) = (Vec::new(), BTreeMap::new());
         let mut transactions = BTreeMap::<_, Transaction<'_>>::new();
         for (place, exchange) in places.map(|it| (it, &self.exchanges[it])) {
             let transaction = transactions.entry(exchange.connection).or_default();
             let writes = transaction.follow(&self.exchanges, place, &mut prepared);
-            all.extend(writes.into_iter().map(|it| (it, exchange)));
+            let committed =
+                |place| Committed { place, write: &self.exchanges[place], commit: exchange };
+            all.extend(writes.into_iter().map(committed));
         }
-        all.sort_by_key(|(_, commit)| commit.done);
+        all.sort_by_key(|it| it.commit.done);
         all
     }
 }
@@ -119,7 +130,7 @@ mod tests {
 
     /// Returns the values of the committed writes.
     fn values(traffic: &Traffic) -> String {
-        let requests = traffic.committed().into_iter().map(|it| &traffic.exchanges[it.0].request);
+        let requests = traffic.committed().into_iter().map(|it| &it.write.request);
         requests
             .map(|it| {
                 it.accesses.first().and_then(|it| it.columns.first()?.1.as_deref()).unwrap_or("?")

@@ -28,7 +28,7 @@ use super::recovery::Recovery;
 use super::releases::Race;
 use super::view::{Activity, Commands, Transit, View};
 use crate::bounds::{Bounds, RECOVERY};
-use crate::log::{AttemptRecord, LONGEST_LAG};
+use crate::log::{AttemptRecord, Behind, LONGEST_LAG};
 use crate::plan::{Arrival, Baseline, Until};
 use crate::step::Step;
 use crate::time::OPEN;
@@ -242,7 +242,10 @@ impl Active {
         let aftermath = &mut self.record.aftermath;
         let since_fault = |at: SimTime| at.saturating_since(self.faults.begins);
         aftermath.near_miss = near_miss;
-        aftermath.behind = self.danger.releases.behind.map(|it| it.map(since_fault));
+        aftermath.behind = self.danger.releases.behind.map(|it| Behind {
+            released: since_fault(it.released),
+            asked_again: since_fault(it.asked_again),
+        });
         if aftermath.first_grant.is_none() && !view.lock.is_held() {
             aftermath.blocked = now.saturating_since(self.recovery.last_change);
         }
@@ -408,7 +411,8 @@ impl Active {
     fn remove_rivals(&mut self, turn: &mut Turn<'_>) {
         let lock = &turn.view.lock;
         for copy in turn.view.running() {
-            if copy != self.successors.copy && !lock.holds(copy) && !lock.owns(copy) {
+            let has_lock = || lock.holds(copy) || lock.owns(copy);
+            if copy != self.successors.copy && !has_lock() {
                 let crash = Action::Crash { node: turn.copies[copy].clone() };
                 let absence = turn.commands.begin(fault(Duration::ZERO, Some(OPEN), crash));
                 self.faults.absences.push(absence);
@@ -467,9 +471,9 @@ impl Active {
 
     /// Returns the least time between two answers of the shop.
     pub fn shop_interval(&self) -> Duration {
-        let is_busy = self.orders > MANY_ORDERS
-            && !self.record.attempt.is_named()
-            && (self.baseline.hold < SLOW_SHOP || self.baseline.facts.is_role);
+        let may_order_fast = self.baseline.hold < SLOW_SHOP || self.baseline.facts.is_role;
+        let is_busy =
+            self.orders > MANY_ORDERS && !self.record.attempt.is_named() && may_order_fast;
         // The slow shop must not use up a short lease. A twentieth is a cautious share.
         if is_busy { SLOW_SHOP.min(self.baseline.expiry.enough() / 20) } else { Duration::ZERO }
     }

@@ -90,6 +90,7 @@ impl Danger {
                 .filter(|it| it.kind.phase == Phase::Coming && !it.kind.request.is_of_shop);
             self.reconnected.extend(answers.map(|it| it.copy));
         }
+        // No rival gets a majority while half of the servers have the lock.
         let is_on_half_of_servers = 2 * view.lock.servers_with_lock >= baseline.facts.servers.len();
         let others_keep_it = baseline.facts.has(Need::IndependentServers)
             && record.attempt.row.act != Act::Pause

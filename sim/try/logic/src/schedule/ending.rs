@@ -309,10 +309,8 @@ impl Schedule<'_> {
     fn may_hang(&self, view: &View<'_>) -> bool {
         let is_unjudged = self.is_of_search || self.plan.reading.infers_jobs;
         let is_undisturbed = self.made.is_empty() && self.plan.series().is_none();
-        let standstill = view
-            .observations
-            .standstill(&view.lock)
-            .map(|(_, since)| view.now.saturating_since(since));
+        let standstill =
+            view.observations.standstill(&view.lock).map(|it| view.now.saturating_since(it.since));
         is_unjudged
             && is_undisturbed
             && self.time == Time::Virtual

@@ -57,6 +57,20 @@ struct Sample {
     looks: u32,
 }
 
+/// An event at which a fault can hit a copy.
+#[derive(Clone, Copy)]
+pub struct Event {
+    pub copy: usize,
+    pub trigger: Trigger,
+}
+
+/// A time at which a fault hits a copy. Of several, the earliest is the least.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Timer {
+    pub at: SimTime,
+    pub copy: usize,
+}
+
 /// The holds so far.
 #[derive(Default)]
 pub struct Holds {
@@ -128,7 +142,7 @@ impl Holds {
         activity: &[Activity],
         due: Option<Named>,
         now: SimTime,
-    ) -> Option<(usize, Trigger)> {
+    ) -> Option<Event> {
         let mut events = Vec::new();
         for activity in activity {
             events.extend(self.follow(*activity, due.is_some(), now));
@@ -137,7 +151,7 @@ impl Holds {
         // The rounds go through the looks of a hold from the last to the first.
         let look = (self.round < self.look_rounds(due))
             .then(|| self.usual_looks() - self.round % self.looks(due));
-        let fits = |(copy, trigger): &(usize, Trigger)| {
+        let fits = |Event { copy, trigger }: &Event| {
             let Some(hold) = self.holds.get(copy).filter(|hold| hold.is_target) else {
                 return false;
             };
@@ -152,18 +166,14 @@ impl Holds {
             }
         };
         let trigger = if self.uses_shop { Trigger::Read } else { Trigger::Time };
-        let timed =
-            || self.next_time(due).filter(|(at, _)| *at <= now).map(|(_, copy)| (copy, trigger));
+        let timed = || {
+            self.next_time(due).filter(|it| it.at <= now).map(|it| Event { copy: it.copy, trigger })
+        };
         events.into_iter().find(fits).or_else(timed)
     }
 
     /// Notes an event. Returns its copy and its trigger, if a fault can begin at it.
-    fn follow(
-        &mut self,
-        activity: Activity,
-        is_due: bool,
-        now: SimTime,
-    ) -> Option<(usize, Trigger)> {
+    fn follow(&mut self, activity: Activity, is_due: bool, now: SimTime) -> Option<Event> {
         match activity {
             Activity::Acquired(copy) => {
                 let is_target = is_due && self.skips == 0;
@@ -179,14 +189,14 @@ impl Holds {
                         read: None,
                     },
                 );
-                Some((copy, Trigger::Grant))
+                Some(Event { copy, trigger: Trigger::Grant })
             }
             Activity::Reads(copy) => {
                 self.uses_shop = true;
                 if let Some(hold) = self.holds.get_mut(&copy) {
                     hold.read = Some(now);
                 }
-                Some((copy, Trigger::Read))
+                Some(Event { copy, trigger: Trigger::Read })
             }
             Activity::Orders(copy) => {
                 self.uses_shop = true;
@@ -197,11 +207,11 @@ impl Holds {
                     let work = now.saturating_since(read);
                     self.work = Some(self.work.map_or(work, |shortest| shortest.min(work)));
                 }
-                Some((copy, Trigger::Order))
+                Some(Event { copy, trigger: Trigger::Order })
             }
             Activity::Looks(copy) => {
                 self.holds.get_mut(&copy)?.looks += 1;
-                Some((copy, Trigger::Look))
+                Some(Event { copy, trigger: Trigger::Look })
             }
             Activity::Left(copy) => {
                 let hold = self.holds.get_mut(&copy)?;
@@ -217,14 +227,16 @@ impl Holds {
     }
 
     /// Returns when a fault begins if no event brings its moment, and the copy that it hits.
-    pub fn next_time(&self, due: Named) -> Option<(SimTime, usize)> {
+    pub fn next_time(&self, due: Named) -> Option<Timer> {
         let targets = self.holds.iter().filter(|(_, hold)| hold.is_target && hold.is_open);
         if self.uses_shop {
             let after = self.after_read(due)?;
-            return targets.filter_map(|(copy, hold)| Some((hold.read? + after, *copy))).min();
+            return targets
+                .filter_map(|(&copy, hold)| Some(Timer { at: hold.read? + after, copy }))
+                .min();
         }
         let after = self.after_grant(due)?;
-        targets.map(|(copy, hold)| (hold.since + after, *copy)).min()
+        targets.map(|(&copy, hold)| Timer { at: hold.since + after, copy }).min()
     }
 
     /// Returns how long after a grant a fault begins in a program that does not use the shop.
@@ -333,7 +345,7 @@ mod tests {
         (0..1_000).find_map(|ms| {
             let activity: Vec<Activity> =
                 events.iter().filter(|(at, _)| *at == ms).map(|(_, it)| *it).collect();
-            let (copy, trigger) =
+            let Event { copy, trigger } =
                 holds.observe(&activity, Some(due), SimTime::after(Duration::from_millis(ms)))?;
             Some((ms, copy, trigger))
         })

@@ -12,7 +12,7 @@ use fencepost_search::ELECTION;
 use fencepost_search::table::SERVER_DOWN;
 use fencepost_world::SimTime;
 
-use super::holds::Holds;
+use super::holds::{Event, Holds};
 use super::view::{Activity, View};
 use crate::log::AttemptRecord;
 use crate::plan::{Attempt, Baseline, Moment, Named, Trigger, Until, WrongClock};
@@ -62,8 +62,7 @@ impl InHolds {
     /// Returns when the next fault begins if no event comes before.
     pub fn next_time(&self) -> Option<SimTime> {
         let (_, named) = self.left.front()?;
-        let (at, _copy) = self.holds.next_time(*named)?;
-        Some(at)
+        Some(self.holds.next_time(*named)?.at)
     }
 
     /// Follows the events.
@@ -77,7 +76,7 @@ impl InHolds {
     ) -> Option<(AttemptRecord, Baseline)> {
         let may_begin = |it: Named| !it.hits_servers() || view.now >= self.spares_servers_until;
         let due = self.left.front().copied().filter(|(_, named)| is_free && may_begin(*named));
-        let (copy, trigger) =
+        let Event { copy, trigger } =
             self.holds.observe(activity, due.map(|(_, named)| named), view.now)?;
         let (entry, named) = due?;
         let step = view.steps.iter().rposition(|it| it.copy == copy)?;

@@ -87,6 +87,7 @@ impl Place<'_> {
         let rival_comes_at = match new_rival {
             Some(Arrival::OutOfStep) => {
                 let lease = self.baseline.facts.lease?;
+                // `Arrival::OutOfStep` gives the reason for the half hold.
                 Some(lease - self.baseline.hold.min(lease) / 2)
             }
             Some(Arrival::WhenBack) => Some(placed.back?),
@@ -132,12 +133,12 @@ impl Place<'_> {
         for node in self.rivals().filter(|_| *new_rival == Some(Arrival::AtFault)) {
             all.push(fault(Duration::ZERO, Some(moment.delay), Action::Crash { node }));
         }
+        let is_long_late_write = row.act == Act::LateWrite && *size > Some(EVERYDAY);
         // A server ends a silent session and grants its lock at the same moment.
         // The holder need not hear first.
         if let Some((server, _)) = &moment.kind.request.statement
-            && row.act == Act::LateWrite
+            && is_long_late_write
             && self.baseline.real_lease.is_some()
-            && *size > Some(EVERYDAY)
         {
             let groups = Groups { one: vec![own()], other: vec![server.clone()] };
             all.push(fault(moment.delay + TICK, *size, Action::Delay { groups, by: SLOWER_WAY }));

@@ -130,13 +130,14 @@ impl Recovery {
         }
         // No message shows when a client of a real server looks at its clock.
         // It does so within a lease.
-        // A small step leaves time for a renewal. A third of the lease is a rough bound for that.
-        if is_of_clock(record.attempt.row.act)
-            && baseline.locks_on_real_server()
-            && facts
-                .lease
-                .is_some_and(|lease| record.size > lease / 3 && now < faults.begins + lease)
-        {
+        let is_clock_step_at_real_lock =
+            is_of_clock(record.attempt.row.act) && baseline.locks_on_real_server();
+        let may_still_harm = |lease: Duration| {
+            // A small step leaves time for a renewal. A third of the lease is a rough bound.
+            let is_large = record.size > lease / 3;
+            is_large && now < faults.begins + lease
+        };
+        if is_clock_step_at_real_lock && facts.lease.is_some_and(may_still_harm) {
             return false;
         }
         if !facts.is_role {
@@ -186,9 +187,9 @@ impl Recovery {
         let has_several_holds_left =
             !baseline.uses_shop && self.written.is_none() && grants + 1 < baseline.grants;
         let leaves_work = self.is_first_attempt && (has_work_left || has_several_holds_left);
-        let is_wanted = view.observations.lines.has_any
-            && !view.lock.is_held()
-            && view.lock.waits_since().is_some_and(|it| view.now > it + RECOVERY);
+        let is_known_free = view.observations.lines.has_any && !view.lock.is_held();
+        let has_long_wait = || view.lock.waits_since().is_some_and(|it| view.now > it + RECOVERY);
+        let is_wanted = is_known_free && has_long_wait();
         // No run waits for the end of a longer lease.
         let is_lease_too_long = matches!(baseline.expiry, Expiry::After(it) if it > LONGEST_LEASE);
         !is_lease_too_long && (is_wanted || leaves_work)

@@ -16,7 +16,7 @@ use fencepost_world::SimTime;
 use fencepost_world::history::MessageId;
 
 use super::view::Transit;
-use crate::log::{LockCommand, LockCommands};
+use crate::log::{Behind, LockCommand, LockCommands};
 
 /// How near a request for the lock has come to a late release of its copy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -37,7 +37,7 @@ pub struct LateReleases {
     pools: BTreeMap<(NodeId, NodeId), BTreeSet<ConnectionId>>,
     pub race: Option<Race>,
     /// When a copy has sent a late release, and when it has first asked again behind it.
-    pub behind: Option<[SimTime; 2]>,
+    pub behind: Option<Behind<SimTime>>,
 }
 
 impl LateReleases {
@@ -102,7 +102,7 @@ impl LateReleases {
             let beside = (sent.connection != late.connection).then_some(Race::Beside(late.id));
             let behind = (pool.len() > 1).then_some(Race::Behind);
             self.race = self.race.max(beside.or(behind));
-            self.behind.get_or_insert([late.at, sent.at]);
+            self.behind.get_or_insert(Behind { released: late.at, asked_again: sent.at });
         }
     }
 }

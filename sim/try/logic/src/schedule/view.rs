@@ -101,6 +101,8 @@ impl View<'_> {
         (0..self.processes.len()).filter(is_alive)
     }
 
+    /// Whether the run should begin no further fault. The other half of the memory is for its end.
+    /// With much less left, a run would be full before the copies have got over the last fault.
     pub const fn is_half_full(&self) -> bool {
         self.memory > MOST_MEMORY / 2
     }

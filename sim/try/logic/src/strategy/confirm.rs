@@ -74,8 +74,8 @@ fn by_replays(runner: &dyn Runner, suspects: &[Pair<'_>], log: &Log) -> Option<C
     let settings = runner.settings();
     let replays = Replays { runner, log };
     let mut all = commits(log);
-    all.dedup_by_key(|(_, commit)| commit.done);
-    let commit_times = Vec::from_iter(all.iter().filter_map(|(_, commit)| commit.done));
+    all.dedup_by_key(|it| it.commit.done);
+    let commit_times = Vec::from_iter(all.iter().filter_map(|it| it.commit.done));
     if let Some(pair) = replays.first_harmful_pair(suspects, &commit_times) {
         return Some(Collision::of_pair(pair, settings, log));
     }
@@ -86,7 +86,7 @@ fn by_replays(runner: &dyn Runner, suspects: &[Pair<'_>], log: &Log) -> Option<C
         return None;
     }
     // A command that asks for all orders fails on each beginning of the run.
-    let (first_write, _) = all.first()?;
+    let first_write = all.first()?.write;
     if !replays.is_right_before(first_write.sent) {
         return None;
     }

@@ -161,9 +161,9 @@ pub fn probe_cases(player: &mut Player<'_>, rows: &[Row], limits: &Limits) -> Re
 /// A long cut and a large clock step do their harm at the timers of a lease.
 /// Only the holds show these.
 fn left(rows: &[Row], limits: &Limits, first: &Judged) -> Option<Limits> {
-    let has_holds = first.log.has_grants()
-        && !first.log.plan.reading.infers_jobs
-        && first.log.lock.keys.len() <= 1;
+    let has_several_locks = first.log.lock.keys.len() > 1;
+    let has_only_jobs = first.log.plan.reading.infers_jobs;
+    let has_holds = first.log.has_grants() && !has_only_jobs && !has_several_locks;
     let needs_holds = |row: &Row| {
         let depends_on_timers =
             [CUT.name, SERVER_AHEAD.name].contains(&row.name) && is_long(row, limits);

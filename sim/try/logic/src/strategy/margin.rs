@@ -127,7 +127,9 @@ fn descend(runs: &mut Runs<'_>, rows: &[Row], goal: Goal) -> Result<(), RunError
         }
         bisected.push(attempt.moment.clone());
         let survived = runs.case.results.iter().filter(|it| {
-            it.size < size && it.attempt.moment == attempt.moment && it.attempt.row == attempt.row
+            let is_same_fault =
+                it.attempt.moment == attempt.moment && it.attempt.row == attempt.row;
+            is_same_fault && it.size < size
         });
         let survived = survived.map(|it| it.size).max().filter(|_| attempt.until == Until::Size);
         bisect(runs, goal, survived, size, |size| {

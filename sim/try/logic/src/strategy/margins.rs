@@ -171,7 +171,8 @@ fn case_result(case: &CaseResults) -> Option<CaseResult> {
         (Some(detail), _) => Some(format!("{}: {detail}", worst.sentence.trim_end_matches('.'))),
         (_, doubt) => doubt.as_ref().map(|it| it.cause.clone()),
     };
-    let blocked = case.results.iter().map(|it| it.blocked).max()?;
+    let longest = case.results.iter().map(|it| it.blocked).max()?;
+    let blocked = (longest.length, longest.stays);
     let result =
         CaseResult { row, level: worst.level(), kinds: worst.kinds.clone(), cause, blocked };
     (!table::has_margin(&row)).then_some(result)

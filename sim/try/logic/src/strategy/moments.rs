@@ -100,6 +100,7 @@ fn reachable_steps<'l>(settings: &Settings, log: &'l Log, is_role: bool) -> Vec<
 /// Adds the last reads of a program whose work runs out.
 /// If that happens early, no moment waits for [`WARM`].
 fn fit_to_end_of_work(moments: &mut Vec<Moment>, writes: &Writes, settings: &Settings, log: &Log) {
+    // One further grant is no sign, since the run may have ended before the write of that hold.
     let has_grants_without_writes =
         || log.steps.last().is_some_and(|it| it.grants > writes.grants + 1);
     let has_run_out = log.span.end == End::AllEnded || has_grants_without_writes();
@@ -298,6 +299,7 @@ fn before_grant(steps: &[Step], moments: &[Moment]) -> Vec<Moment> {
         .map(|it| &it.kind)
         .collect();
     let grants = steps.last().map_or(0, |it| it.grants as usize);
+    // One further answer is no sign, since the run may have ended before its grant.
     let can_be_refused = |moment: &Moment| moment.count > grants + 1;
     let own = moments.iter().filter(|it| granting.contains(&it.kind) && can_be_refused(it));
     own.map(|it| Moment { is_next: true, ..it.clone() }).collect()
@@ -336,8 +338,7 @@ fn first_writes(steps: &[&Step], moments: &[Moment]) -> Vec<Moment> {
 /// Whether a thread in the background has once sent the usual command while its copy was waiting
 /// again. Each fault at that coincidence would need a run of its own.
 fn is_stray(moment: &Moment, usual: &Moment) -> bool {
-    moment.count == 1
-        && usual.count >= OFTEN
-        && moment.kind.state == State::Waiting
-        && usual.kind == Kind { state: State::Idle, ..moment.kind.clone() }
+    let is_once_in_wait = moment.count == 1 && moment.kind.state == State::Waiting;
+    let is_same_while_idle = || usual.kind == Kind { state: State::Idle, ..moment.kind.clone() };
+    is_once_in_wait && usual.count >= OFTEN && is_same_while_idle()
 }

@@ -64,12 +64,12 @@ pub fn stalled(records: &[AttemptRecord]) -> impl Iterator<Item = Attempt> {
     let pooled = records.iter().filter(|it| it.aftermath.near_miss == Some(NearMiss::Pooled));
     let unstalled = pooled.filter(|record| record.attempt.stall.is_none());
     let timed = unstalled.filter_map(|record| Some((&record.attempt, record.aftermath.behind?)));
-    timed.flat_map(|(attempt, [released_after, asked_again_after])| {
+    timed.flat_map(|(attempt, behind)| {
         // No message shows when a stall has to begin to change the pool's order.
         // So the stalls overlap, a quarter of their length apart.
         let earlier = |start: &Duration| start.checked_sub(STALL / 4);
-        successors(earlier(&asked_again_after), earlier)
-            .take_while(move |start| *start > released_after)
+        successors(earlier(&behind.asked_again), earlier)
+            .take_while(move |start| *start > behind.released)
             .map(|after| Attempt { stall: Some(Stall { after, length: STALL }), ..attempt.clone() })
     })
 }

@@ -58,12 +58,12 @@ fn learn_holds(learnt: &mut Reading, settings: &Settings, log: &Log) {
     // One script needs no lock.
     // With a lock for each item, only the first item has a grant that counts.
     let lacks_holds = known.infers_holds && !uses_shop && log.observations.contention.grants < 2;
+    let has_several_keys = log.lock.keys.len() > 1;
+    let is_without_faults = matches!(log.plan.faults, Faults::None);
+    let has_own_data = has_data && !uses_shop;
     // A search aims at the holds of one lock. A failure without a fault needs no search.
-    let has_many_locks = log.lock.keys.len() > 1
-        && matches!(log.plan.faults, Faults::None)
-        && has_data
-        && !uses_shop
-        && !check(settings, log).has_failed;
+    let has_passed = || !check(settings, log).has_failed;
+    let has_many_locks = has_several_keys && is_without_faults && has_own_data && has_passed();
     let can_infer_more = !known.infers_holds || infers_jobs && !known.infers_jobs;
     let has_one_server = settings.servers.facts.servers.len() == 1;
     let can_turn_to_jobs =
@@ -72,7 +72,7 @@ fn learn_holds(learnt: &mut Reading, settings: &Settings, log: &Log) {
         learnt.infers_holds = true;
         learnt.infers_jobs = infers_jobs;
         learnt.probes_leases = settings.servers.has_stand_in && !uses_shop && !infers_jobs;
-    } else if known.probes_leases && has_statements && log.lock.keys.len() > 1 {
+    } else if known.probes_leases && has_statements && has_several_keys {
         // A job queue or a rate limit has many keys with a lease. The statements then say more.
         learnt.probes_leases = false;
         learnt.infers_jobs = true;

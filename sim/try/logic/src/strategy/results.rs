@@ -21,6 +21,14 @@ use crate::settings::Settings;
 
 pub const NO_FAULT_NEEDED: &str = "No fault is needed: the program fails in ordinary operation.";
 
+/// How a fault has kept the lock from the other copies. Of several, the longest is the greatest.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Blocked {
+    pub length: Duration,
+    /// Whether the copies were still blocked when the attempt ended.
+    pub stays: bool,
+}
+
 #[derive(Clone)]
 pub struct FaultResult {
     pub attempt: Attempt,
@@ -33,8 +41,7 @@ pub struct FaultResult {
     pub sentence: String,
     /// The first of the worst violations.
     pub detail: Option<String>,
-    /// How long the other copies were blocked, and whether they stayed so.
-    pub blocked: (Duration, bool),
+    pub blocked: Blocked,
     pub doubt: Option<Doubt>,
     /// See [`NearMiss::needs_rival`].
     pub lacked_rival: bool,
@@ -63,7 +70,7 @@ impl FaultResult {
             has_failed,
             sentence: log.sentence(record),
             detail: own.rev().max_by_key(|it| Level::of([it.kind])).map(|it| it.detail.clone()),
-            blocked: (record.aftermath.blocked, record.has_blocked()),
+            blocked: Blocked { length: record.aftermath.blocked, stays: record.has_blocked() },
             doubt: None,
             lacked_rival: record.aftermath.near_miss.is_some_and(NearMiss::needs_rival),
             plan: has_failed.then(|| Arc::new(log.saved_plan())),
@@ -92,7 +99,7 @@ impl FaultResult {
             has_failed: run.findings.has_failed,
             sentence: NO_FAULT_NEEDED.to_owned(),
             detail: verdict.violations.first().map(|it| it.detail.clone()),
-            blocked: (Duration::ZERO, false),
+            blocked: Blocked::default(),
             doubt: Some(doubt),
             lacked_rival: false,
             plan: run.findings.has_failed.then(|| Arc::new(run.log.saved_plan())),

@@ -76,6 +76,7 @@ pub fn shrink(
                 break;
             }
         } else if chunk == 2 || passes >= MOST_PASSES {
+            // Single faults come next. Only their own passes show that each one is needed.
             chunk = 1;
             passes = 0;
         } else {

@@ -78,9 +78,10 @@ pub fn everywhere(rows: &[Row], size: Duration, baseline: &Baseline) -> Vec<Atte
                 ..Attempt::new(row, Some(size), it)
             }));
         }
+        let is_short_late_write = row.act == Act::LateWrite && size <= EVERYDAY;
         // A statement takes no virtual time.
         // Two of them overlap inside the server only while it is stalled.
-        if row.act == Act::LateWrite && size <= EVERYDAY && baseline.writes.is_some() {
+        if is_short_late_write && baseline.writes.is_some() {
             let slow = Row { act: Act::SlowDisk, target: Target::Master, ..*row };
             let writes = moments_of(baseline, row).filter(|it| it.kind.request.statement.is_some());
             all.extend(writes.map(|moment| Attempt::new(&slow, Some(size), moment)));

@@ -219,7 +219,9 @@ pub fn after_named(
         run = Arc::new(runner::run(runner, &restocked)?);
     }
     let plan = &Plan { is_for_rounds: false, ..run.log.plan.clone() };
-    if !may_go_on(&run) || !run.log.shows_data() || Wanted::of_named(plan.named()).rows.is_empty() {
+    let hits_copy = || !Wanted::of_named(plan.named()).rows.is_empty();
+    let can_have_rounds = || run.log.shows_data() && hits_copy();
+    if !may_go_on(&run) || !can_have_rounds() {
         return Ok(Answer::of(run, settings));
     }
     let calm = first_plan(&plan.with(Faults::None));

@@ -1,4 +1,7 @@
 //! Finds when each copy has had which lock.
+//!
+//! For example, a copy has `lock:7` from the grant of `SET lock:7 NX` until its `DEL lock:7`.
+//! The requests do not show the end of a lease, or a lock inside a stored function.
 
 use fencepost_protocols::Purpose;
 use fencepost_world::SimTime;

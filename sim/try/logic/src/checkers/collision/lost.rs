@@ -286,9 +286,8 @@ impl<'l> Case<'l> {
             // Redis answers 0 if it has deleted no key.
             let is_release = is_for(write, Role::Release)
                 && write.reply.as_ref().is_some_and(|it| it.rows != [["0"]]);
-            (held.from..=taken.from).contains(&done(write))
-                && write.has_written()
-                && (is_release || is_by_force)
+            let is_before_next_grant = (held.from..=taken.from).contains(&done(write));
+            is_before_next_grant && write.has_written() && (is_release || is_by_force)
         };
         of_others().filter(frees).find_map(|release| {
             let ask = of_others().rfind(|it| {

@@ -1,5 +1,8 @@
 //! Finds the two jobs of a failure, and names their mistake.
 //!
+//! For example, copy 1 releases its lock before its `COMMIT`, and copy 2 reads the old stock.
+//! This module explains a failure that a run has shown. It finds no new one.
+//!
 //! A pair in the log is only a suspect, since correct code has such pairs too.
 //! The shop, a round or a replay has to confirm it.
 //!
@@ -26,7 +29,7 @@ mod updates;
 pub use self::mistake::Mistake;
 pub use self::rows::{Collision, Row};
 pub use self::uneven::is_uneven;
-pub use self::updates::{Pair, commits, pairs};
+pub use self::updates::{Pair, Suspicion, commits, pairs};
 
 #[cfg(test)]
 mod tests;

@@ -1,4 +1,7 @@
 //! Tells a collision in a sentence, and in a few rows for each of the two copies.
+//!
+//! For example: "Copy 1 released its lock before its COMMIT, so copy 2 read an old value."
+//! The rows then show the lock, the read and the write of each copy. `lost` chooses the mistake.
 
 use std::collections::BTreeSet;
 
@@ -78,18 +81,19 @@ impl Collision {
     /// was under way then.
     pub fn of_commits(since: SimTime, log: &Log) -> Option<Self> {
         let mut all = commits(log);
-        all.retain(|(_, commit)| done(commit) >= since);
-        let &(first_write, _) = all.first()?;
-        let &(_, last_commit) = all.last()?;
-        let &(write, _) = all.iter().find(|(_, commit)| std::ptr::eq(*commit, last_commit))?;
+        all.retain(|it| done(it.commit) >= since);
+        let first_write = all.first()?.write;
+        let last_commit = all.last()?.commit;
+        let write = all.iter().find(|it| std::ptr::eq(it.commit, last_commit))?.write;
         let mut writers = vec![first_write, write];
         writers.dedup_by_key(|it| it.copy);
         let keys = log.lock_keys();
-        let from = all.iter().map(|(write, _)| write.sent).min()?;
+        let from = all.iter().map(|it| it.write.sent).min()?;
         let is_write = |exchange: &Exchange| {
             exchange.request.accesses.iter().any(|it| it.is_write && !keys.contains(&*it.place))
         };
-        let is_commit = |it: &Exchange| all.iter().any(|(_, commit)| std::ptr::eq(*commit, it));
+        let is_commit =
+            |exchange: &Exchange| all.iter().any(|it| std::ptr::eq(it.commit, exchange));
         let events = |copy: usize| {
             let later =
                 log.traffic.exchanges.iter().filter(|it| it.copy == copy && it.sent >= from);

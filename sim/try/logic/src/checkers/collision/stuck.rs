@@ -1,4 +1,8 @@
 //! Tells of a lock that stays: the job that has left it, and the job that waits.
+//!
+//! For example, copy 1 sends `SETNX`, and crashes before `EXPIRE`. Copy 2 is refused from then on.
+//! `progress` and `probe` decide whether a lock is stuck. This module names no mistake if none of
+//! the known ones fits.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -98,6 +102,7 @@ fn of_dead_server(until: SimTime, settings: &Settings, log: &Log) -> Option<Coll
         };
         Some((first, Vec::from_iter(own.take(MOST_SHOWN).filter(|it| it.sent < until).map(row))))
     };
+    // A story has room for two sides.
     let mut sides = Vec::from_iter(played.probed.iter().take(2).filter_map(side));
     let (_, first_events) = sides.first_mut()?;
     first_events.insert(0, (played.began, format!("({dead} goes down)")));
@@ -159,9 +164,9 @@ fn longest_wait<'l>(
     // A request of the holder's own job may have got lost.
     let is_wait = |take: &Exchange, ask: &Exchange| {
         let mut calls = log.traffic.calls.iter().filter(|it| it.copy == ask.copy);
-        ask.is_answered
-            || ask.copy != take.copy
-            || calls.any(|it| take.sent < it.at && it.at <= ask.sent)
+        let is_of_other_copy = ask.copy != take.copy;
+        let mut is_of_later_call = || calls.any(|it| take.sent < it.at && it.at <= ask.sent);
+        ask.is_answered || is_of_other_copy || is_of_later_call()
     };
     let mut grants = BTreeMap::new();
     let mut longest: Option<Wait<'_>> = None;
@@ -213,13 +218,15 @@ impl<'l> Left<'l> {
         let is_silenced = |it: &Exchange| {
             last_fault(log).is_some_and(|hit| hit.row == NO_ANSWER && it.sent >= hit.began)
         };
+        // An early renewal does not show that the renewals go on.
+        // Half of the wait is a rough bound for "early".
+        let is_late = |it: &Exchange| it.sent > take.sent + waited / 2;
         Some(Self {
             take,
             refused,
             release: job().find(|it| is_for(it, Role::Release)),
-            renewal: later().rfind(|it| {
-                is_for(it, Role::Renewal) && it.has_written() && it.sent > take.sent + waited / 2
-            }),
+            renewal: later()
+                .rfind(|it| is_for(it, Role::Renewal) && it.has_written() && is_late(it)),
             unanswered: work.into_iter().find(|it| it.reply.is_none() || is_silenced(it)),
             waited,
         })

@@ -122,7 +122,9 @@ fn two_checks_that_find_no_row_collide_when_both_insert_it() {
 #[test]
 fn a_write_takes_effect_with_its_commit() {
     let log = shop(EARLY_RELEASE);
-    let all = commits(&log).into_iter().map(|it| (it.0.copy, it.1.request.statement.name.as_str()));
+    let all = commits(&log)
+        .into_iter()
+        .map(|it| (it.write.copy, it.commit.request.statement.name.as_str()));
     assert!(
         matches!(Vec::from_iter(all)[..], [(0, "COMMIT"), (1, name)] if name.starts_with("UPDATE"))
     );

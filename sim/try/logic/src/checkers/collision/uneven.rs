@@ -1,8 +1,13 @@
 //! Tells of a job that has made a part of its writes, has made them twice, or has ignored that one
 //! of them failed.
+//!
+//! For example, a copy commits `UPDATE stock`, and crashes before `INSERT INTO orders`.
+//! Only other jobs show which writes belong together. So this module cannot find a write that all
+//! jobs leave out.
 
 use std::collections::BTreeMap;
 use std::ptr;
+use std::time::Duration;
 
 use fencepost_product::Act;
 use fencepost_protocols::Statement;
@@ -11,9 +16,14 @@ use fencepost_world::SimTime;
 use super::mistake::{self, Mistake};
 use super::rows::{Collision, Events, MOST_SHOWN, event, faults, last_fault, of_job, rows, side};
 use super::updates::{commits, done};
-use crate::log::{AT_ONCE, Exchange, Job, Log, Played};
+use crate::log::{AT_ONCE, Committed, Exchange, Job, Log, Played};
 use crate::plan::{Role, Writes};
 use crate::settings::Settings;
+
+/// Without a load, a write with other values counts as a retry within this time after the fault.
+/// The factor is a rough bound. With a much larger one, a worker's next job would pass for a retry.
+/// With a much smaller one, a retry after a short wait would be missed.
+const RETRY_WITHIN: Duration = AT_ONCE.saturating_mul(10);
 
 /// Whether the job of a round has committed some of its writes, and fewer or more than usual.
 pub fn is_uneven(played: &Played, log: &Log) -> bool {
@@ -38,7 +48,7 @@ fn halves<'l>(played: &Played, log: &'l Log) -> Option<Halves<'l>> {
         Vec::from_iter(
             committed
                 .iter()
-                .map(|(write, _)| &log.traffic.exchanges[*write])
+                .map(|it| it.write)
                 .filter(|it| matches!(roles.of(&it.request), Role::Write | Role::SideWrite)),
         )
     };
@@ -60,10 +70,11 @@ fn halves<'l>(played: &Played, log: &'l Log) -> Option<Halves<'l>> {
 /// The same job has sent the second write, on another connection.
 fn repeated(copy: usize, fault: SimTime, log: &Log) -> Option<[&Exchange; 4]> {
     let mut own = commits(log);
-    own.retain(|(write, commit)| write.copy == copy && done(commit) >= fault);
-    let (first, commit) = *own.iter().find(|(_, commit)| commit.sent <= fault + AT_ONCE)?;
-    let (again, second_commit) = *own.iter().find(|(write, _)| {
-        write.sent > commit.sent && write.request.statement == first.request.statement
+    own.retain(|it| it.write.copy == copy && done(it.commit) >= fault);
+    let Committed { write: first, commit, .. } =
+        *own.iter().find(|it| it.commit.sent <= fault + AT_ONCE)?;
+    let Committed { write: again, commit: second_commit, .. } = *own.iter().find(|it| {
+        it.write.sent > commit.sent && it.write.request.statement == first.request.statement
     })?;
     let roles = log.roles();
     let mut between = log
@@ -78,7 +89,7 @@ fn repeated(copy: usize, fault: SimTime, log: &Log) -> Option<[&Exchange; 4]> {
     let has_new_call = calls.any(|it| commit.sent < it.at && it.at <= again.sent);
     let is_same_job = !between.any(is_for_lock) && !has_new_call;
     let has_load = !log.traffic.calls.is_empty();
-    let is_soon_after_fault = || again.sent <= fault + 10 * AT_ONCE;
+    let is_soon_after_fault = || again.sent <= fault + RETRY_WITHIN;
     let is_retry = again.connection != first.connection
         && (again.request.text == first.request.text || has_load || is_soon_after_fault());
     (is_same_job && is_retry).then_some([first, commit, again, second_commit])
@@ -138,15 +149,13 @@ impl Collision {
                 .exchanges
                 .iter()
                 .find(|it| it.connection == refused.connection && it.sent > refused.sent)?;
-            let &(own_write, own_commit) = all.iter().find(|(write, _)| {
-                ptr::eq(*write, next)
-                    && place(next) != place(refused)
-                    && roles.of(&next.request) == Role::Write
-            })?;
-            let &(rival_write, rival_commit) = all.iter().rfind(|(write, commit)| {
-                write.copy != refused.copy
-                    && done(commit) <= done(refused)
-                    && write.request.data() == refused.request.data()
+            let writes_other_data =
+                || place(next) != place(refused) && roles.of(&next.request) == Role::Write;
+            let own = all.iter().find(|it| ptr::eq(it.write, next) && writes_other_data())?;
+            let rival = all.iter().rfind(|it| {
+                let is_of_rival = it.write.copy != refused.copy;
+                let came_first = done(it.commit) <= done(refused);
+                is_of_rival && came_first && it.write.request.data() == refused.request.data()
             })?;
             let events = |mut requests: Vec<&Exchange>| {
                 requests.dedup_by(|one, next| ptr::eq(*one, *next));
@@ -159,8 +168,8 @@ impl Collision {
                 next.request.statement.name
             );
             let sides = vec![
-                (refused, events(vec![refused, own_write, own_commit])),
-                (rival_write, events(vec![rival_write, rival_commit])),
+                (refused, events(vec![refused, own.write, own.commit])),
+                (rival.write, events(vec![rival.write, rival.commit])),
             ];
             Some(Self::of_sides(summary, Some(mistake::UNCHECKED_WRITE), sides, log))
         })
@@ -244,26 +253,26 @@ impl Collision {
                 request.accesses.first().is_some_and(|it| keys.contains(&*it.place))
             });
         of_lock.for_each(|lock| order.retain(|it| **it != lock.statement));
-        let own = all.iter().filter(|(write, _)| {
-            write.copy == step.copy && order.contains(&&write.request.statement)
+        let own = all.iter().filter(|it| {
+            it.write.copy == step.copy && order.contains(&&it.write.request.statement)
         });
-        let (before, after): (Vec<&(&Exchange, &Exchange)>, Vec<_>) =
-            own.partition(|(_, commit)| commit.sent <= begins);
+        let (before, after): (Vec<&Committed<'_>>, Vec<_>) =
+            own.partition(|it| it.commit.sent <= begins);
         // Each whole order has each write once.
         let writes_left_over = before.len().checked_rem(order.len())?;
         let half = &before[before.len() - writes_left_over..];
         let is_missing =
-            |it: &Statement| half.iter().all(|(write, _)| write.request.statement != *it);
-        let goes_on = after.first().is_some_and(|(write, _)| is_missing(&write.request.statement));
+            |statement: &Statement| half.iter().all(|it| it.write.request.statement != *statement);
+        let goes_on = after.first().is_some_and(|it| is_missing(&it.write.request.statement));
         if goes_on {
             return None;
         }
-        let (last, _) = half.last()?;
+        let last = half.last()?.write;
         let mut events: Events = half
             .iter()
             .rev()
             .take(MOST_SHOWN)
-            .map(|(write, _)| (write.sent, write.request.text.clone()))
+            .map(|it| (it.write.sent, it.write.request.text.clone()))
             .collect();
         events.extend(faults(step.copy, [record.began, begins], settings, log));
         let missing = order.iter().find(|it| is_missing(it))?;
@@ -284,9 +293,10 @@ impl Collision {
 }
 
 /// Returns the writes that all orders of a run have, or all but one.
-fn usual_writes<'l>(commits: &[(&'l Exchange, &Exchange)]) -> Vec<&'l Statement> {
+/// That one may be the order which the fault has cut off.
+fn usual_writes<'l>(commits: &[Committed<'l>]) -> Vec<&'l Statement> {
     let mut counts = BTreeMap::<_, usize>::new();
-    for (write, _) in commits {
+    for Committed { write, .. } in commits {
         *counts.entry(&write.request.statement).or_default() += 1;
     }
     let most = counts.values().copied().max().unwrap_or_default();

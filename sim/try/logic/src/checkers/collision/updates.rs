@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use fencepost_protocols::Access;
 use fencepost_world::SimTime;
 
-use crate::log::{Exchange, Log};
+use crate::log::{Committed, Exchange, Log};
 use crate::plan::Role;
 
 /// A write rests on one of so many earlier requests of its copy.
@@ -102,6 +102,18 @@ pub struct Pair<'l> {
     pub second: Update<'l>,
 }
 
+/// How well a pair explains lost data. The likeliest cause comes first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Suspicion {
+    /// The second write replaces the result of the first with a value of its own.
+    Overwrites,
+    /// The second write adds a row, although its read has missed the first write.
+    Inserts,
+    Other,
+    /// The first write rests on no read, so the two copies have not read the same value.
+    FollowsBlindWrite,
+}
+
 impl Pair<'_> {
     pub fn begins(&self) -> SimTime {
         let [first, second] =
@@ -119,56 +131,46 @@ impl Pair<'_> {
     }
 
     /// Of several pairs of the same two requests, the lowest one is the likeliest cause.
-    pub fn rank(&self) -> u8 {
+    pub fn rank(&self) -> Suspicion {
         let [first, second] = [self.first.access, self.second.access];
         let is_whole = |it: &Access| it.is_insert || it.columns.is_empty();
         // A write of other columns has undone nothing.
         let has_same_target = is_whole(first) || is_whole(second) || share_column(first, second);
         let overwrites_first = self.second.overwrites() && has_same_target;
         match (overwrites_first, second.is_insert) {
-            _ if self.first.is_blind() => 3,
-            (true, _) => 0,
-            (_, true) => 1,
-            _ => 2,
+            _ if self.first.is_blind() => Suspicion::FollowsBlindWrite,
+            (true, _) => Suspicion::Overwrites,
+            (_, true) => Suspicion::Inserts,
+            _ => Suspicion::Other,
         }
     }
 }
 
-/// Returns each write of data that has taken effect, with the request that has committed it.
-/// They are in that order.
-pub fn commits(log: &Log) -> Vec<(&Exchange, &Exchange)> {
-    committed(log)
-        .into_iter()
-        .map(|(write, commit)| (&log.traffic.exchanges[write], commit))
-        .collect()
-}
-
-/// Returns the same as [`commits`], with the index of each write among the exchanges.
-fn committed(log: &Log) -> Vec<(usize, &Exchange)> {
+/// Returns the writes of data that have taken effect, in the order of their commits.
+pub fn commits(log: &Log) -> Vec<Committed<'_>> {
     let mut all = log.traffic.committed();
     let keys = log.lock_keys();
     let roles = log.roles();
-    all.retain(|(place, _)| {
-        let Exchange { request, reply, .. } = &log.traffic.exchanges[*place];
+    all.retain(|it| {
+        let Exchange { request, reply, .. } = it.write;
         // fencepost reads no body of HTTP, so all its reads would seem to have the same value.
-        reply.as_ref().is_none_or(|it| it.status.is_none())
-            && matches!(roles.of(request), Role::Write | Role::SideWrite)
-            && request
-                .accesses
-                .iter()
-                .any(|it| it.is_write && (request.statement.is_sql() || !keys.contains(&*it.place)))
+        let is_http = reply.as_ref().is_some_and(|it| it.status.is_some());
+        let has_role_of_write = || matches!(roles.of(request), Role::Write | Role::SideWrite);
+        let changes_data =
+            |it: &Access| it.is_write && (request.statement.is_sql() || !keys.contains(&*it.place));
+        !is_http && has_role_of_write() && request.accesses.iter().any(changes_data)
     });
     all
 }
 
 /// Adds the commands that have changed nothing in a `MULTI` with other writes. Their job could not
 /// look at that result in time.
-fn with_refused<'l>(writes: Vec<(usize, &'l Exchange)>, log: &Log) -> Vec<(usize, &'l Exchange)> {
+fn with_refused<'l>(writes: Vec<Committed<'l>>, log: &'l Log) -> Vec<Committed<'l>> {
     let exchanges = &log.traffic.exchanges;
     let mut all = Vec::new();
-    for batch in writes.chunk_by(|(_, one), (_, next)| std::ptr::eq(*one, *next)) {
+    for batch in writes.chunk_by(|one, next| std::ptr::eq(one.commit, next.commit)) {
         all.extend(batch);
-        let (_, commit) = batch[0];
+        let commit = batch[0].commit;
         let ends_multi = !commit.request.statement.is_sql() && commit.request.control.is_some();
         if !ends_multi {
             continue;
@@ -177,9 +179,10 @@ fn with_refused<'l>(writes: Vec<(usize, &'l Exchange)>, log: &Log) -> Vec<(usize
         let together = (from..exchanges.len()).take_while(|it| exchanges[*it].sent == commit.sent);
         let is_refused = |place: &usize| {
             let is_own = exchanges[*place].connection == commit.connection;
-            is_own && batch.iter().all(|(write, _)| write != place)
+            is_own && batch.iter().all(|it| it.place != *place)
         };
-        all.extend(together.filter(is_refused).map(|it| (it, commit)));
+        let with_commit = |place| Committed { place, write: &exchanges[place], commit };
+        all.extend(together.filter(is_refused).map(with_commit));
     }
     all
 }
@@ -196,8 +199,8 @@ pub fn pairs(log: &Log) -> Vec<Pair<'_>> {
     let mut all = Vec::new();
     let mut by_place = BTreeMap::<_, Vec<Update<'_>>>::new();
     let keys = log.lock_keys();
-    for (write, commit) in with_refused(committed(log), log) {
-        for second in updates(log, &keys, write, commit) {
+    for Committed { place, commit, .. } in with_refused(commits(log), log) {
+        for second in updates(log, &keys, place, commit) {
             let earlier = by_place.entry(&second.access.place).or_default();
             all.extend(missed_by(&second, earlier).map(|first| Pair { first, second }));
             earlier.push(second);
@@ -214,8 +217,8 @@ fn missed_by<'l>(second: &Update<'l>, earlier: &[Update<'l>]) -> Option<Update<'
     let seen_until = second.snapshot.map_or(done(second.read), |it| it.sent);
     let unseen = earlier.iter().rev().take_while(|it| it.committed() >= seen_until);
     let rivals = unseen.filter(|it| {
-        it.copy() != second.copy()
-            && (it.access.is_insert || may_be_same_rows(it.access, second.access))
+        let may_share_rows = || it.access.is_insert || may_be_same_rows(it.access, second.access);
+        it.copy() != second.copy() && may_share_rows()
     });
     let with_same_read = rivals.clone().find(|it| it.has_same_read(second));
     let undone = || rivals.filter(|it| second.undoes(it)).max_by_key(|it| !it.is_blind());
@@ -310,13 +313,10 @@ fn takes_snapshot(exchange: &Exchange) -> bool {
 fn is_changed_by(read: &Access, write: &Access) -> bool {
     let has_all_columns =
         |it: &Access| it.columns.is_empty() || it.columns.iter().any(|(name, _)| name == "*");
-    !read.is_write
-        && read.place == write.place
-        && may_be_same_rows(read, write)
-        && (write.is_insert
-            || has_all_columns(read)
-            || has_all_columns(write)
-            || share_column(write, read))
+    let reads_same_place = !read.is_write && read.place == write.place;
+    let has_whole_row = || write.is_insert || has_all_columns(read) || has_all_columns(write);
+    let may_share_column = || has_whole_row() || share_column(write, read);
+    reads_same_place && may_be_same_rows(read, write) && may_share_column()
 }
 
 fn share_column(one: &Access, other: &Access) -> bool {

@@ -87,8 +87,8 @@ impl Current {
     pub fn let_rival_begin(&mut self, turn: &mut Turn<'_>) {
         let is_passed_on = self.has_rival_begun || self.entry_of_rival.is_some();
         self.has_rival_begun = true;
-        if !is_passed_on && let Some([_, rival]) = self.pair.requests {
-            turn.send(Command::Forward(rival));
+        if !is_passed_on && let Some(requests) = self.pair.requests {
+            turn.send(Command::Forward(requests.rival));
         }
     }
 

@@ -424,6 +424,8 @@ impl Faults {
 fn first_effect(round: &Round, rest: Duration, turn: &Turn<'_>) -> (Effect, Duration) {
     let zero = Duration::ZERO;
     match round.row.act {
+        // The two jobs also wait for each other. The factor 2 is a rough allowance for that.
+        // With much less, they would go out of step before their last requests.
         _ if round.order == Order::Abreast => (Effect::Abreast, 2 * rest),
         _ if round.row == SIGTERM => (Effect::Sigterm, GRACE),
         _ if round.row == NO_ANSWER => (Effect::NoAnswer, zero),
@@ -458,8 +460,9 @@ fn dying_server<'s>(
     // A program may choose the server of a lock by its item.
     let is_known =
         workload.kinds.iter().flat_map(|kind| &kind.steps).any(|step| step.server == hit_server);
+    let is_in_middle = || round.step == workload.kinds[round.kind].middle().id;
     if !is_known
-        && round.step != workload.kinds[round.kind].middle().id
+        && !is_in_middle()
         && let Some(server) = lock_servers.iter().find(|it| it.as_str() == hit_server)
     {
         return Some(server);

@@ -28,6 +28,10 @@ const LONGEST_REST: Duration = Duration::from_secs(3);
 /// A job that has just ended is among so many of its copy.
 const RECENT_JOBS: usize = 2;
 
+/// A probe lasts for so many turns beyond its wait for a lease. The number is a rough allowance.
+/// Without it, a worker that rests for long could miss the end of the lease, and seem stuck.
+/// A much larger one only makes a stuck run longer.
+const EXTRA_TURNS: u32 = 3;
 /// After so many turns, the workers that have not passed go one at a time. Virtual time has no
 /// jitter, so two of them could refuse each other for ever.
 const FREE_TURNS: u32 = 3;
@@ -55,6 +59,7 @@ impl Probe {
         let copies = pair.victim.iter().chain(&pair.rivals).copied();
         played.probed =
             copies.filter(|it| *it != played.copy || is_back || turn.plan.is_control).collect();
+        // A worker does not come back to an item that is used once. Its work on any item counts.
         let is_item_rare = kind.count_of(&played.item) < 2;
         // Workers may divide the items among them, and the same one may always win a race.
         let has_worked_on_item = |copy: &usize| {
@@ -102,7 +107,7 @@ impl Probe {
             && (turn.plan.is_hasty || played.may_lack_work(turn.jobs(), kind, fleet));
         let patience = if comes_again { LEAST_STUCK } else { LONGEST_LEASE + LONGEST_REST };
         let one_turn = fleet.period + kind.length;
-        if turn.is_past(healed + patience + 3 * one_turn) {
+        if turn.is_past(healed + patience + EXTRA_TURNS * one_turn) {
             return true;
         }
         self.is_abreast &= self.pending.len() > 1 && !fleet.has_leader;
@@ -237,6 +242,8 @@ fn rest(round: &Round, played: &Played, turn: &Turn<'_>) -> Duration {
     let longest =
         turn.plan.workload.shortest_ttl.map_or(LONGEST_REST, |it| LONGEST_REST.min(it / 2));
     let shortest = turn.fleet(round).period.min(LEAST_STUCK);
+    // Half of the time so far is a rough choice. Much shorter rests would use up the load's
+    // requests, and much longer ones would find the end of a short lease late.
     (turn.now.saturating_since(played.began) / 2).min(longest).max(shortest)
 }
 

@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use tracing::debug;
 
-use super::turn::{Pair, Turn};
+use super::turn::{Pair, Requests, Turn};
 use crate::log::{AT_ONCE, Job, Played};
 use crate::plan::{Expected, Item, Round};
 use crate::schedule::view::{Command, LoadRequest};
@@ -49,6 +49,13 @@ pub enum Supply {
     Later(Slot),
     Busy,
     None,
+}
+
+/// The refusals that the load does not get yet: those of these copies for the item of this round.
+#[derive(Clone, Copy)]
+pub struct Kept<'k> {
+    pub played: &'k Played,
+    pub copies: &'k [usize],
 }
 
 impl<'t> Turn<'t> {
@@ -117,8 +124,8 @@ impl<'t> Turn<'t> {
     }
 
     /// Returns the first two requests that suit a round, and their item.
-    /// The victim's comes first. A round without a rival gets the same request twice.
-    pub fn find_requests(&self, round: &Round) -> Option<([Slot; 2], Item)> {
+    /// A round without a rival gets the same request twice.
+    pub fn find_requests(&self, round: &Round) -> Option<(Requests<Slot>, Item)> {
         let kind = self.kind(round);
         let copies = self.fleet(round).copies.clone();
         let mut all = Vec::from_iter(copies.flat_map(|it| self.coming(it).take(LOOK_AHEAD)));
@@ -132,7 +139,7 @@ impl<'t> Turn<'t> {
             let (slot, request) = all
                 .iter()
                 .find(|(_, it)| it.kind == Some(round.kind) && items.contains(&it.item))?;
-            return Some(([*slot; 2], request.item.clone()));
+            return Some((Requests { victim: *slot, rival: *slot }, request.item.clone()));
         }
         let wanted = *kind.rivals.get(round.rival)?;
         // Of two requests for the last piece, the one that comes first does the work.
@@ -153,15 +160,16 @@ impl<'t> Turn<'t> {
             let found = pairs
                 .find(|[(_, victim), (_, rival)]| is_victim(victim) && is_rival(victim, rival));
             if let Some([(victim, request), (rival, _)]) = found {
-                return Some(([*victim, *rival], request.item.clone()));
+                return Some((Requests { victim: *victim, rival: *rival }, request.item.clone()));
             }
         }
         None
     }
 
     /// Returns the pair once both requests wait at the proxy.
-    pub fn pair_of(&self, [victim, rival]: [Slot; 2], item: Item) -> Option<Pair> {
-        let requests = Some([self.arrived(victim)?, self.arrived(rival)?]);
+    pub fn pair_of(&self, Requests { victim, rival }: Requests<Slot>, item: Item) -> Option<Pair> {
+        let requests =
+            Some(Requests { victim: self.arrived(victim)?, rival: self.arrived(rival)? });
         // The probe asks another copy in any case.
         let first_other_copy = usize::from(victim.copy == 0);
         let other = if victim == rival { first_other_copy } else { rival.copy };
@@ -225,7 +233,7 @@ impl<'t> Turn<'t> {
     /// Gives the load its answers. It keeps a refusal for the item of a round from these copies:
     /// the proxy can then ask again, and the load still gets one answer for one request.
     /// It also ends a job that has been silent for too long.
-    pub fn return_answers(&mut self, kept: Option<(&Played, &[usize])>) {
+    pub fn return_answers(&mut self, kept: Option<Kept<'_>>) {
         for (place, request) in self.requests().filter(|(_, it)| !it.is_returned) {
             let Some(call) = request.call.map(|it| &self.view.traffic.calls[it]) else { continue };
             let Some(job) = self.job_of(request) else { continue };
@@ -236,7 +244,7 @@ impl<'t> Turn<'t> {
                 && !job.has_sent_write;
             if job.is_over {
                 let is_kept = is_refusal
-                    && kept.is_some_and(|(played, copies)| {
+                    && kept.is_some_and(|Kept { played, copies }| {
                         copies.contains(&request.copy) && self.is_for(request, played)
                     });
                 if !is_kept {

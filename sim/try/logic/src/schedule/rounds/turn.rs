@@ -39,8 +39,14 @@ pub struct Pair {
     pub rivals: Vec<usize>,
     pub item: Item,
     /// For a service, the places of the two requests among those of the load.
-    /// The victim's comes first.
-    pub requests: Option<[usize; 2]>,
+    pub requests: Option<Requests<usize>>,
+}
+
+/// The two requests of the load that meet in a round.
+#[derive(Clone, Copy, Debug)]
+pub struct Requests<T> {
+    pub victim: T,
+    pub rival: T,
 }
 
 /// An unsent request as a step of its job.

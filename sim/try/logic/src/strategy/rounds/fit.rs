@@ -23,6 +23,8 @@ pub fn needs_no_holds(settings: &Settings, log: &Log) -> bool {
     let of_keys = exchanges.iter().filter(|it| !it.request.statement.is_sql() && it.has_written());
     let count = |role| of_keys.clone().filter(|it| roles.of(&it.request) == role).count();
     let locks_in_use = settings.copies.len() * settings.servers.facts.servers.len().max(1);
+    // Each copy may still have a lock on each server at the end. The factor 2 is a rough allowance.
+    // With a much larger one, a program that skips some of its releases would pass.
     let releases_locks = count(Role::Take) <= count(Role::Release) + 2 * locks_in_use;
     let shows_loop = |kind: &JobKind| kind.count() > FEWEST_JOBS || !kind.idle.is_empty();
     let has_enough = settings.has_load

@@ -114,7 +114,7 @@ pub fn steps(
         let is_in_step =
             |it: &&Exchange| (it.connection, it.sent) == (first.connection, first.sent);
         let batch = || own().filter(is_in_step);
-        let committed = || commits.iter().filter(|(_, commit)| is_in_step(commit));
+        let committed = || commits.iter().filter(|it| is_in_step(&it.commit));
         JobStep {
             id: id.clone(),
             role: batch().map(role).max().unwrap_or_default(),
@@ -124,7 +124,7 @@ pub fn steps(
             is_shared: batch().any(|it| is_shared(it) || reads_written(it)),
             names_item: workload.item_names.contains_key(&first.request.shape()),
             commits: committed().next().is_some(),
-            commits_data: committed().any(|(write, _)| role(&exchanges[*write]) == Role::Write),
+            commits_data: committed().any(|it| role(it.write) == Role::Write),
             is_opaque: batch().any(|it| it.request.is_opaque()),
             is_of_shop: first.is_of_shop,
             has_other_connection: own()
@@ -180,8 +180,8 @@ fn add_idle_jobs(
         let is_alike =
             !fleet.is_service || job.steps.iter().any(|it| Some(it.id.shape) == first_step);
         // A worker may only have lost a race at the end of the run.
-        let is_lasting =
-            kind.is_finite || job.item.is_some() && !job.has_sent_write && !job.is_refused;
+        let has_left_item_alone = job.item.is_some() && !job.has_sent_write && !job.is_refused;
+        let is_lasting = kind.is_finite || has_left_item_alone;
         let has_found_nothing =
             is_after_work && is_alike && is_lasting && (may_refuse || !job.is_refused);
         if has_found_nothing {

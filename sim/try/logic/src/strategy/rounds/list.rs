@@ -221,9 +221,9 @@ impl<'l> List<'l> {
     /// Returns the steps that matter and pass a test.
     fn steps(&self, test: impl Fn(&JobStep) -> bool) -> Vec<&'l JobStep> {
         let is_kept_in_loop = |step: &JobStep| {
-            step.id.nth < FIRST_OF_LOOP
-                || self.is_last(step)
-                || step.commits_data && step.role == Role::Other
+            let is_among_first = step.id.nth < FIRST_OF_LOOP;
+            let is_plain_commit = step.commits_data && step.role == Role::Other;
+            is_among_first || self.is_last(step) || is_plain_commit
         };
         self.kind
             .steps

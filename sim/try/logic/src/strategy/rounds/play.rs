@@ -21,7 +21,7 @@ use super::{fit, measure};
 use crate::checkers::{Doubt, Probed, doubt, probed};
 use crate::log::{End, Log, Missed, Played};
 use crate::plan::{Faults, JobKind, Plan, Reading, Role, Round, Rounds, Workload};
-use crate::strategy::results::{CaseResults, FaultResult};
+use crate::strategy::results::{Blocked, CaseResults, FaultResult};
 use crate::strategy::runner::{Judged, RunError, Runner, run_unless_stopped};
 use crate::time::{Time, size_in_words};
 
@@ -148,7 +148,9 @@ impl<'r> Player<'r> {
         let mut steps =
             self.rounds.workload.kinds.iter().filter(is_hidden).flat_map(|it| &it.steps);
         steps.any(|it| {
-            it.role == Role::Write && it.commits && it.is_opaque && real.contains(&it.server)
+            let commits_own_write = it.role == Role::Write && it.commits;
+            let may_be_stored_function = it.is_opaque && real.contains(&it.server);
+            commits_own_write && may_be_stored_function
         })
     }
 
@@ -429,7 +431,7 @@ fn harmless_result(round: &Round, played: Option<&Played>) -> FaultResult {
             .map(|it| round.sentence(it.copy + 1, it.size, request))
             .unwrap_or_default(),
         detail: None,
-        blocked: (Duration::ZERO, false),
+        blocked: Blocked::default(),
         doubt: None,
         lacked_rival: false,
         plan: None,

@@ -14,7 +14,7 @@ use fencepost_protocols::Control;
 use fencepost_search::table::EVERYDAY;
 use fencepost_world::SimTime;
 
-use crate::log::{AT_ONCE, Exchange, Job, Log};
+use crate::log::{AT_ONCE, Committed, Exchange, Job, Log};
 use crate::plan::{Role, Roles};
 
 /// One turn commits the same write at most so often.
@@ -64,8 +64,7 @@ impl<'l> Worker<'l> {
     /// Returns the copy that has committed the same write most often.
     fn busiest(copies: &Range<usize>, log: &'l Log, roles: &Roles) -> Option<Self> {
         let mut all = BTreeMap::<_, BTreeSet<_>>::new();
-        for (place, commit) in log.traffic.committed() {
-            let write = &log.traffic.exchanges[place];
+        for Committed { write, commit, .. } in log.traffic.committed() {
             if copies.contains(&write.copy) && roles.of(&write.request) == Role::Write {
                 all.entry((write.copy, write.request.shape())).or_default().insert(commit.sent);
             }

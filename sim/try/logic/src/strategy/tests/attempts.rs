@@ -8,7 +8,7 @@ use fencepost_world::judge::ViolationKind::{self, Oversell, TwoHolders};
 
 use super::{AT_SHOP, IN_DATABASE, four, measured, measured_on_real};
 use crate::checkers::doubt;
-use crate::log::{AttemptRecord, NearMiss};
+use crate::log::{AttemptRecord, Behind, NearMiss};
 use crate::plan::{Arrival, Attempt, Baseline, Faults, Moment};
 use crate::strategy::results::{CaseResults, FaultResult};
 use crate::strategy::{cases, near_misses, races, run, sizes};
@@ -325,7 +325,7 @@ fn under_tokens_an_outage_that_gave_only_overlaps_is_moved_to_the_first_hold() {
 fn the_stalls_of_a_pooled_release_cover_the_time_until_the_next_request() {
     let mut made = AttemptRecord::new(tried(CUT, 3_000, &[]).attempt, 0, 0, at(0));
     (made.aftermath.near_miss, made.aftermath.behind) =
-        (Some(NearMiss::Pooled), Some([ms(200), ms(1_200)]));
+        (Some(NearMiss::Pooled), Some(Behind { released: ms(200), asked_again: ms(1_200) }));
     let stalled = Vec::from_iter(near_misses::stalled(std::slice::from_ref(&made)));
     let stalls =
         stalled.iter().map(|it| it.stall.map(|it| (it.after.as_millis(), it.length.as_millis())));

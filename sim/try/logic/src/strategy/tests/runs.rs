@@ -9,7 +9,7 @@ use fencepost_world::judge::Level;
 
 use super::{AT_SHOP, IN_DATABASE, four, measured_on_real};
 use crate::checkers::check;
-use crate::log::{Aftermath, AttemptRecord, Log, NearMiss, Verification};
+use crate::log::{Aftermath, AttemptRecord, Behind, Log, NearMiss, Verification};
 use crate::plan::{Arrival, Attempt, Baseline, Faults, Moment, Named, Plan, Until};
 use crate::strategy::progress::Progress;
 use crate::strategy::results::CaseResults;
@@ -186,7 +186,8 @@ fn a_pooled_release_is_repeated_with_at_most_24_stalls_if_the_limits_allow_a_pau
         [(Limits::default(), 24), (pause(1_000), 24), (pause(999), 0), (no_sums, 0)]
     {
         let runner = one_each(|_, it| {
-            (it.near_miss, it.behind) = (Some(NearMiss::Pooled), Some([ms(0), ms(9_000)]))
+            let behind = Behind { released: ms(0), asked_again: ms(9_000) };
+            (it.near_miss, it.behind) = (Some(NearMiss::Pooled), Some(behind))
         });
         let first = judged(&four(AT_SHOP));
         Search::new(&runner, &first, limits, false).runs("").make(pauses(1)).unwrap();

@@ -107,10 +107,11 @@ impl State {
     fn miss_later_steps_of_rival(&mut self, round: &Round, turn: &mut Turn<'_>) -> Stage {
         let is_later = |entry: &usize| {
             let other = &turn.plan.list[*entry];
-            other.kind == round.kind
-                && other.rival == round.rival
-                && other.hits_waiter >= round.hits_waiter
-                && (other.phase == round.phase || round.phase == Phase::Sent)
+            let has_same_jobs = other.kind == round.kind && other.rival == round.rival;
+            let is_not_earlier = other.hits_waiter >= round.hits_waiter;
+            // A request that is never sent has no answer either.
+            let lacks_phase_too = other.phase == round.phase || round.phase == Phase::Sent;
+            has_same_jobs && is_not_earlier && lacks_phase_too
         };
         let later = Vec::from_iter(self.due.keys().copied().filter(is_later));
         debug!(at = %turn.now, ?later, "the rival has no such step");

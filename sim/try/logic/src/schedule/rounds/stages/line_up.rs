@@ -16,7 +16,7 @@ use super::{MOST_OTHER_JOBS, Stage, State};
 use crate::bounds::{LEAST_STUCK, SLOW_START};
 use crate::plan::Round;
 use crate::schedule::rounds::current::{Current, SlowEntry};
-use crate::schedule::rounds::turn::{Pair, Turn};
+use crate::schedule::rounds::turn::{Pair, Requests, Turn};
 use crate::schedule::view::{Command, Process};
 
 impl State {
@@ -96,7 +96,7 @@ impl State {
         let at_work = turn.fleet(round).copies.clone().filter(|it| jobs.open_job(*it).is_some());
         let first_job = at_work.filter_map(|it| jobs.current(it)).min().unwrap_or(jobs.all.len());
         let entry_of_rival = slow_entry(round, turn);
-        if let Some([victim, rival]) = pair.requests {
+        if let Some(Requests { victim, rival }) = pair.requests {
             turn.send(Command::Forward(victim));
             if entry_of_rival.is_some() {
                 turn.send(Command::Forward(rival));
@@ -171,7 +171,7 @@ fn slow_entry(round: &Round, turn: &Turn<'_>) -> Option<SlowEntry> {
 fn pick_requests(entries: &[usize], turn: &mut Turn<'_>) -> Option<(usize, Pair)> {
     let list = &turn.plan.list;
     let all = entries.iter().filter_map(|it| Some((*it, turn.find_requests(&list[*it])?)));
-    let first = all.min_by_key(|(entry, ([victim, rival], _))| {
+    let first = all.min_by_key(|(entry, (Requests { victim, rival }, _))| {
         let later_request = victim.number.max(rival.number);
         let can_wait = !list[*entry].is_last_piece;
         (later_request, can_wait)
@@ -182,7 +182,7 @@ fn pick_requests(entries: &[usize], turn: &mut Turn<'_>) -> Option<(usize, Pair)
     };
     let pair = turn.pair_of(slots, item);
     if pair.is_none() {
-        turn.advance_to(&slots);
+        turn.advance_to(&[slots.victim, slots.rival]);
     }
     Some((entry, pair?))
 }

@@ -22,10 +22,11 @@ use tracing::debug;
 use super::current::Current;
 use super::fault::Faults;
 use super::probe::Probe;
+use super::service::Kept;
 use super::turn::{Next, Turn, Waits};
 use crate::bounds::LEAST_STUCK;
 use crate::lease::LONGEST_LEASE;
-use crate::log::{End, Played, RoundsRecord};
+use crate::log::{End, NextStep, Played, RoundsRecord};
 use crate::plan::Rounds;
 use crate::schedule::injected::COPY_RESTARTS_AFTER;
 use crate::schedule::view::{Commands, MOST_MEMORY, Process, View};
@@ -109,7 +110,7 @@ impl<'p> InRounds<'p> {
             record.jobs.end(copy);
         }
         let next = Vec::from_iter(view.unsent.iter().map(|unsent| {
-            let (step, begins_job) = record.jobs.next_step(
+            let NextStep { step, begins_job } = record.jobs.next_step(
                 unsent.copy,
                 &unsent.request,
                 &unsent.server,
@@ -179,10 +180,10 @@ impl State {
             Stage::Approach(Current { holder: Some(_), .. }) => {}
             Stage::Fault(current, played, _) => {
                 let copies = [&current.pair.rivals[..], &[played.copy]].concat();
-                turn.return_answers(Some((played, &copies)));
+                turn.return_answers(Some(Kept { played, copies: &copies }));
             }
             Stage::Probe(_, played, _, probe) => {
-                turn.return_answers(Some((played, &probe.pending)))
+                turn.return_answers(Some(Kept { played, copies: &probe.pending }))
             }
             _ => turn.return_answers(None),
         }
@@ -229,11 +230,8 @@ impl State {
         // Both shares are rough choices.
         let rest = (self.fed.saturating_since(self.since) / 4)
             .max(turn.plan.workload.fleets[0].period / 2);
-        if turn.view.proxy.is_some()
-            && turn.commands.is_empty()
-            && turn.is_past(self.fed + rest)
-            && turn.serve_in_turn()
-        {
+        let may_send = turn.view.proxy.is_some() && turn.commands.is_empty();
+        if may_send && turn.is_past(self.fed + rest) && turn.serve_in_turn() {
             self.fed = turn.now;
         }
     }
