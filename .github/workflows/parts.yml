@@ -39,7 +39,7 @@ jobs:
     steps:
       - uses: actions/checkout@v6
         with:
-          # .ci/scripts and the tests of the releases read earlier commits.
+          # The known results and the tests of the releases read earlier commits.
           fetch-depth: 0
           persist-credentials: false
       # Debian's Go and Node.js are too old for the libraries.
