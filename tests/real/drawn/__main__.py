@@ -8,6 +8,7 @@
     python3 tests/real/drawn FENCEPOST --reports           compares one report for each flaw with reports.txt; --write renews it
 
 It needs PostgreSQL and MariaDB, and no library. It fails on a false pass, a false alarm, a wrong level or mistake, and a fix that does not cure.
+In a fixed list, it also fails on a program that is not judged, and on a failure without a mistake.
 """
 
 import argparse
@@ -24,8 +25,9 @@ from pathlib import Path
 import reports
 from designs import FLAWS, LISTS, draw
 
-HARMLESS = {"right pass", "right mistake", "no mistake", "not judged", "cured"}
-# One of so many programs may be not judged, and one of so many failures may have no mistake.
+RIGHT = {"right pass", "right mistake", "cured"}
+HARMLESS = RIGHT | {"no mistake", "not judged"}
+# Among drawn programs, one of so many may be not judged, and one of so many failures may have no mistake.
 NOT_JUDGED, UNNAMED = 50, 10
 
 
@@ -97,4 +99,4 @@ print(", ".join(f"{count} {result}" for result, count in tally.most_common()))
 print(f"The gates of the correct programs took {sum(seconds for _, seconds in judged):.0f} s of CPU time.")
 failures = tally["right mistake"] + tally["no mistake"]
 is_vague = tally["not judged"] > max(1, len(judged) // NOT_JUDGED) or tally["no mistake"] > max(1, failures // UNNAMED)
-sys.exit(is_vague or not HARMLESS.issuperset(tally))
+sys.exit(is_vague or not (RIGHT if options.seed in LISTS else HARMLESS).issuperset(tally))
