@@ -12,6 +12,7 @@ mod exports;
 mod first;
 mod first_look;
 mod found;
+mod guide_search;
 mod healed;
 mod jobs;
 mod laws;

@@ -16,6 +16,13 @@ fn the_first_rust_test_has_ten_lines_and_runs_here() {
 }
 
 #[test]
+fn the_guides_search_runs_here() {
+    let (_, section) =
+        include_str!("../../docs/rust.md").split_once("### Search").expect("a heading");
+    assert!(include_str!("guide_search.rs").ends_with(first_block(section, "rust")));
+}
+
+#[test]
 fn the_manuals_scenario_is_one_of_the_corpus() {
     let read = |text| Scenario::from_toml("late-write.toml", text).expect("a scenario");
     let mut shown = read(first_block(include_str!("../../docs/reference/scenarios.md"), "toml"));
