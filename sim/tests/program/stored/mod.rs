@@ -9,13 +9,19 @@ use super::try_program::python_command;
 const LOST: &str = "violated: two-holders, oversell, stale-write\n";
 
 #[track_caller]
-fn check(name: &str, servers: &str, expected: &[&str]) {
-    let options = format!("try --on {servers} --copies 2 --stock 3 --faults pause --repeat 1");
+fn report(name: &str, servers: &str, fault: &str, exit_code: i32) -> String {
+    let options = format!("try --on {servers} --copies 2 --stock 3 --faults {fault} --repeat 1");
     let line = format!("{options} -- python3 -S requests.py send {name}");
     let mut command = python_command(&Vec::from_iter(line.split(' ')));
     command.current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/program/stored"));
     let run = command.output().expect("starts");
-    let report = stdout(&run);
+    assert_eq!(run.status.code(), Some(exit_code), "{}", stdout(&run));
+    stdout(&run).to_string()
+}
+
+#[track_caller]
+fn check(name: &str, servers: &str, expected: &[&str]) {
+    let report = report(name, servers, "pause", 1);
     for text in expected {
         assert!(report.contains(text), "no `{text}` in:\n{report}");
     }
@@ -33,6 +39,12 @@ fn redis_py_loses_its_lease_of_two_seconds() {
 #[test]
 fn a_token_saves_the_data_of_redis_py() {
     check("redis-py-token", "redis", &["violated: two-holders\n", "lock:stock, token 2"]);
+}
+
+#[test]
+fn redis_py_survives_a_cut_after_its_grant() {
+    let report = report("redis-py-cut", "redis", "cut", 0);
+    assert!(report.contains("3 writes, 1 to data of another copy; 1 fault"), "{report}");
 }
 
 #[test]
