@@ -4,12 +4,14 @@
 //! For example, `DEL lock` before `COMMIT` is an early release. A pair may fit no mistake.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
 use std::ptr;
 use std::time::Duration;
 
 use fencepost_faults::{Action, Fault, FaultKind};
 use fencepost_protocols::{Access, Ttl};
 use fencepost_search::table::{EVERYDAY, SERVER_DOWN, SIGTERM};
+use fencepost_world::SimTime;
 
 use super::locks::{Held, asked, lock_of, may_have_unseen_lock, second_hold};
 use super::mistake::{self, Cause};
@@ -321,7 +323,9 @@ impl<'l> Case<'l> {
         // A step of the server's clock shortens a lease, so half of the lease is enough here.
         let may_have_ended = lease.is_none_or(|it| lasted + EVERYDAY >= it / 2);
         let seems_expired = has_lease && lasted > SOON && may_have_ended;
-        let is_expired = log.lock.last.lease().map_or(seems_expired, |it| lasted >= it / 2);
+        let on_server_clock = lasted + server_clock_step(held.from..=taken.from, log);
+        let is_expired =
+            log.lock.last.lease().map_or(seems_expired, |it| on_server_clock >= it / 2);
         let begun =
             log.run.faults.iter().filter(|it| it.began_at.is_some_and(|at| at <= taken.from));
         let faults = Vec::from_iter(begun.filter(|it| !log.is_hold_back(it)).map(|it| &it.fault));
@@ -363,6 +367,19 @@ impl<'l> Case<'l> {
             .map(|it| &it.request);
         has_token && !writes.any(|it| it.is_opaque() || is_token(&it.text))
     }
+}
+
+/// Returns the largest step by which the clock of a lock server has gone ahead within a time.
+fn server_clock_step(during: RangeInclusive<SimTime>, log: &Log) -> Duration {
+    let begun =
+        log.run.faults.iter().filter(|it| it.began_at.is_some_and(|at| during.contains(&at)));
+    let steps = begun.filter_map(|it| match &it.fault.action {
+        Action::ClockJump { node, by_nanos } if log.lock.facts.servers.contains(node) => {
+            u64::try_from(*by_nanos).ok()
+        }
+        _ => None,
+    });
+    Duration::from_nanos(steps.max().unwrap_or_default())
 }
 
 /// Whether a fault is a clock step or a delay of at most [`EVERYDAY`].

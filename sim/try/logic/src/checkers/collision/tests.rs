@@ -1,6 +1,9 @@
-use super::{Collision, Mistake, commits, pairs};
+use fencepost_faults::Action;
+
+use super::{Collision, Mistake, commits, mistake, pairs};
 use crate::log::{Call, Log};
-use crate::testing::{at, redis, settings, shop, with};
+use crate::plan::Named;
+use crate::testing::{Stage, at, named, redis, settings, shop, with};
 
 const EARLY_RELEASE: &str = "1 BEGIN / 1 LOCK 7 / 1 READ 200 / 1 WRITE 199 / 1 UNLOCK 7
     2 LOCK 7 / 2 READ 200 / 1 COMMIT / 2 WRITE 199 / 2 UNLOCK 7";
@@ -63,6 +66,25 @@ fn the_fix_fits_the_form_of_the_lock() {
     ));
     log.traffic.exchanges[6].sent = at(55);
     assert_eq!(collision(&log).fix, Some("take the lock before BEGIN, or use READ COMMITTED"));
+}
+
+#[test]
+fn a_lease_that_an_everyday_step_of_the_servers_clock_ends_is_too_short() {
+    let paused =
+        Stage::of(settings(), named(&[Named::Pause])).play("0 1 acquired / 0.1 1 GET /stock");
+    let faults = paused.log().run.faults;
+    let fix = |node: &str, millis: i64| {
+        let mut log = shop(&format!("1 LOCK 7 / 2 LOCK 7 / {RACE}"));
+        log.run.faults = vec![with(faults[0].clone(), |it| {
+            it.fault.action = Action::ClockJump { node: node.into(), by_nanos: millis * 1_000_000 };
+            it.began_at = Some(at(15));
+        })];
+        collision(&log).fix
+    };
+    assert_eq!(fix("redis", 1_000), Some(mistake::SHORT_LEASE.fix));
+    for (node, millis) in [("redis", 5_000), ("redis", -1_000), ("buyer-1", 1_000)] {
+        assert_eq!(fix(node, millis), Some(mistake::LOCK_LOST.fix), "{node}, {millis} ms");
+    }
 }
 
 #[test]
