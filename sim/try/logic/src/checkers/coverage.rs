@@ -131,7 +131,7 @@ impl Coverage<'_> {
         let has_commands = || self.log.steps.iter().any(is_command);
         // In real time, a lock can be on a server that no fault reaches.
         let is_elsewhere = self.log.span.time == Time::Real && uses_lock && !has_commands();
-        if self.log.plan.reading.infers_holds && !self.log.has_grants() {
+        if self.misses_grants() {
             Some(doubt(
                 "fencepost saw no grant, so it could not aim a fault.",
                 "Print `fencepost: acquired` and `fencepost: released`.",
@@ -190,7 +190,9 @@ impl Coverage<'_> {
     fn rivals(&self) -> Option<Doubt> {
         const READ_OUTPUT: &str = "Read its output, and let the program survive that error.";
         let lacks_second_holder = self.observations.contention.holders.len() < 2;
-        let lacks_second_rival = self.observations.contention.rivals.len() < 2;
+        // The recorder counts rivals only from the first grant on. `unseen` tells of a run without one.
+        let lacks_second_rival =
+            self.observations.contention.rivals.len() < 2 && !self.misses_grants();
         let death = deaths(self.log).next().filter(|_| lacks_second_holder);
         match (&self.observations.refusal, death) {
             (Some((error, next_step)), _) if lacks_second_holder => Some(doubt(
@@ -209,6 +211,11 @@ impl Coverage<'_> {
             }
             _ => None,
         }
+    }
+
+    /// Whether the holds have to follow from the traffic, and the traffic has shown none.
+    fn misses_grants(&self) -> bool {
+        self.log.plan.reading.infers_holds && !self.log.has_grants()
     }
 
     /// The same copy can win each race for a try-lock, and the other one then never waits.

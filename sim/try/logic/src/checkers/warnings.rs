@@ -114,7 +114,7 @@ pub fn misuses(settings: &Settings, log: &Log) -> Vec<String> {
         !log.is_silent() || !log.lock.facts.has(fencepost_product::Need::IndependentServers);
     let outside = log.observations.shop.wrote_outside.filter(|_| are_holds_exact).map(|(copy, at)| {
         let name = &settings.copies[copy];
-        format!("{name} sent `POST /order` at {at}, outside of a hold. Finish each write before the release.")
+        format!("{name} sent `POST /order` at {at}, outside of a hold. Finish each write before the release, and before the lease ends.")
     });
     let stays = forgotten_locks(log)
         .next()
