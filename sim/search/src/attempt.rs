@@ -78,6 +78,10 @@ impl Shown {
         Level::of(self.kinds.iter().copied())
     }
 
+    pub(crate) fn has_violation(&self) -> bool {
+        !self.kinds.is_empty()
+    }
+
     pub fn shows(&self, goal: Goal) -> bool {
         self.kinds.iter().any(|kind| goal.is_shown_by(*kind))
     }
@@ -193,12 +197,24 @@ impl Attempt<'_> {
         if facts.repeats_requests {
             self.with_late_answer(placed)?;
         }
+        // The rival has waited all the time, and has not got the lock during the client's hold.
+        // A later rival could gain only one poll on it, which a rough attempt ignores.
         if self.is_rough && conduct.was_unrivalled {
             return Some(());
         }
+        self.with_later_rivals(placed, &conduct, waiting.experiment.workload.rivals_come)
+    }
 
+    /// Runs the faults with rivals that come at other times than the one that has waited.
+    /// `conduct` is what the client did beside that one.
+    fn with_later_rivals(
+        &mut self,
+        placed: &Placed,
+        conduct: &Conduct,
+        first_rival_at: Duration,
+    ) -> Option<()> {
+        let Spot { facts, base, .. } = self.spot;
         let lead = self.rival_lead();
-        let first_rival_at = waiting.experiment.workload.rivals_come;
         let is_new_arrival = |at: Duration| at.abs_diff(first_rival_at) > lead;
         // The lock is most likely free at the last moment at which a rival can do harm.
         let harm_ends_at = match &conduct.write {
@@ -426,7 +442,7 @@ impl Attempt<'_> {
     /// that stays blocked is left out: `confirm_stuck` has not checked it.
     fn run_slowest_write(&mut self, placed: &Placed, experiment: Experiment) -> Option<()> {
         let (shown, _) = self.once(&Placed { experiment, ..placed.clone() })?;
-        if !shown.kinds.is_empty() && !shown.stays_blocked {
+        if shown.has_violation() && !shown.stays_blocked {
             self.runs.push(shown);
         }
         Some(())

@@ -338,7 +338,7 @@ impl Conditions<'_> {
             for _ in 0..ALIGNMENTS {
                 let base = self
                     .after_wait(alone, workload, wait, tally)
-                    .filter(|it| it.calm.kinds.is_empty())?;
+                    .filter(|it| !it.calm.has_violation())?;
                 let due_at = step(&base)?;
                 let renewals = base.timed.iter().filter(|it| it.kind.name == renewal.kind.name);
                 // A client that renews with each request has sent none.
@@ -426,7 +426,7 @@ impl Conditions<'_> {
         base.moments.retain(|it| it.kind == hint.kind);
         base.moments.sort_by_key(|it| it.at);
         base.moments = moments::first_and_last(&base.moments, Duration::MAX);
-        base.calm.kinds.is_empty().then_some(base)
+        (!base.calm.has_violation()).then_some(base)
     }
 
     /// Runs a workload until the client at this place has shown all kinds of messages.

@@ -107,7 +107,7 @@ pub fn all(history: &History, client: NodeId, starts: Duration) -> Vec<Moment> {
         client,
         state: State::Idle,
         is_taken: false,
-        is_timed: false,
+        last_request_followed_timer: false,
         last_disk: None,
         coming: Vec::new(),
         requests: BTreeMap::new(),
@@ -196,8 +196,8 @@ struct Finder<'h> {
     state: State,
     /// Whether any client holds the lock.
     is_taken: bool,
-    /// See [`Moment::is_timed`].
-    is_timed: bool,
+    /// [`Finder::add`] copies this into [`Moment::is_timed`].
+    last_request_followed_timer: bool,
     last_disk: Option<DiskDone>,
     coming: Vec<Coming>,
     /// The client's last request to each node.
@@ -234,7 +234,7 @@ impl Finder<'_> {
             Event::Sent(id) if is_own => self.client_sends(record, id),
             Event::Sent(id) if history.message(id).to == self.client => self.peer_sends(record, id),
             Event::Noted(id) if is_own && matches!(history.note(id), Note::Released { .. }) => {
-                self.is_timed = false;
+                self.last_request_followed_timer = false;
                 let follows_input = true;
                 self.add(at + INSTANT, Phase::Done, Topic::default(), self.client, follows_input);
             }
@@ -268,7 +268,7 @@ impl Finder<'_> {
             name: format!("{} {}", message.name(), request.map_or("", |it| &it.name)),
             is_of_store: self.is_store(record.node) || request.is_some_and(|it| it.is_of_store),
         };
-        self.is_timed = false;
+        self.last_request_followed_timer = false;
         self.coming.push(Coming { message: id, place: self.all.len() });
         let follows_input = false;
         self.add(time(record.at) + INSTANT, Phase::Coming, topic, record.node, follows_input);
@@ -303,7 +303,8 @@ impl Finder<'_> {
         let follows_input = cause.is_some_and(|it| matches!(it.event, Event::Delivered(_)));
         let is_request =
             !is_chatter && topic.name != CONNECT && self.history.role(peer) != Some(Role::Sentinel);
-        self.is_timed = is_request && cause.is_some_and(|it| it.event == Event::TimerFired);
+        self.last_request_followed_timer =
+            is_request && cause.is_some_and(|it| it.event == Event::TimerFired);
         let before = at.saturating_sub(INSTANT);
         self.add(before, Phase::BeforeSending, topic.clone(), peer, follows_input);
         let follows_input = true;
@@ -341,7 +342,7 @@ impl Finder<'_> {
             peer: name_of(peer),
             own_server: self.own_server.map(name_of),
             follows_input,
-            is_timed: self.is_timed,
+            is_timed: self.last_request_followed_timer,
             follows_disk: phase == Phase::Coming
                 && self.last_disk == Some(DiskDone { server: peer, at: at - INSTANT }),
         });

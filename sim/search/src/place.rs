@@ -232,8 +232,9 @@ impl Scene<'_> {
                 if leaves_no_rival {
                     return None;
                 }
-                let node = self.rivals[0].clone();
-                faults.push(fault(at, None, Action::Crash { node }));
+                // The watched client waits here, so the first of the others has asked first.
+                let leader = self.rivals[0].clone();
+                faults.push(fault(at, None, Action::Crash { node: leader }));
             }
             Then::MasterRestarts => {
                 faults.push(fault(at, Some(RESTART), Action::Crash { node: self.master.clone()? }));
@@ -247,8 +248,10 @@ impl Scene<'_> {
                 faults.push(Fault { start: start.clone(), length: None, action });
                 self.replace_master(placed, start);
             }
-            // Only a run shows when the client writes.
-            Then::LeaderKilled | Then::ClientPauses => {}
+            // The holder of a lock makes room by itself.
+            Then::LeaderKilled => {}
+            // Only a run shows when the client writes, so the attempt adds this pause.
+            Then::ClientPauses => {}
         }
         Some(())
     }

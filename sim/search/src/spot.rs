@@ -41,15 +41,19 @@ impl Spot<'_> {
         Placed { experiment, begins: at, over: at, aftermath, ..Placed::default() }
     }
 
+    /// Returns for how long the run goes on after the fault.
+    ///
     /// A fault can stop the renewals of a session, which then ends within one lease. Busy clients
     /// that work briefly place hundreds of orders in that time. So only some spots wait for it:
     /// those of a renewal, and every third one.
     fn aftermath(&self) -> Duration {
         let facts = self.facts;
-        let is_watched =
-            |name: &String| self.moment.kind.name.contains(name) || self.number.is_multiple_of(3);
+        let is_in_sample = self.number.is_multiple_of(3);
+        let is_renewal_or_in_sample =
+            |renewal: &String| self.moment.kind.name.contains(renewal) || is_in_sample;
         let waits_for_session = facts.is_role
-            || facts.has_sessions && self.base.timed_request.as_ref().is_some_and(is_watched);
+            || facts.has_sessions
+                && self.base.timed_request.as_ref().is_some_and(is_renewal_or_in_sample);
         // The eighth is a safety margin for a server that ends the session late.
         let session =
             facts.lease.filter(|_| waits_for_session).map(|lease| lease + lease / 8 + facts.round);

@@ -164,6 +164,6 @@ pub fn label(attempt: &mut Attempt<'_>, row: &Row, size: Duration) {
         run.row = *row;
         run.size = size;
         run.hint =
-            (!run.kinds.is_empty()).then(|| attempt.spot.base.hint(row.name, attempt.spot.moment));
+            run.has_violation().then(|| attempt.spot.base.hint(row.name, attempt.spot.moment));
     }
 }

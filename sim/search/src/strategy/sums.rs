@@ -17,6 +17,7 @@ use crate::base::{Base, mixed, part};
 use crate::choice::{Conditions, DRAWN_SEEDS};
 use crate::moments::INSTANT;
 use crate::place::Placed;
+use crate::spot::Spot;
 use crate::subject::Experiment;
 use crate::table::{ALL_LIMITS, CUT, PAUSE, SERVER_AHEAD};
 
@@ -43,17 +44,21 @@ pub fn add_orders(worst: &mut Worst, field: &Field<'_>, sum: Sum) {
         for row in [&CUT, &SLOW_MESSAGE].into_iter().filter(|_| !sum.cut.is_zero()) {
             let spots = field.spots(row, bases.iter().copied());
             worst.sweep(field, &spots, &|it| _ = network_first(it, field, row, sum.cut, sum));
-            // A client gives up on an answer that is too late, so a shorter fault can be worse.
             let shorter = |attempt: &mut Attempt<'_>| {
-                // The spots spread over the upper three quarters.
-                // Part 0 would repeat the whole cut.
-                let size = sum.cut - part(sum.cut * 3 / 4, attempt.spot.number + 1);
+                let size = shorter_cut(sum.cut, &attempt.spot);
                 network_first(attempt, field, row, size, sum);
             };
             worst.sweep(field, &spots, &shorter);
         }
     }
     add_slow_grants(worst, field, sum);
+}
+
+/// Returns a size between a quarter of the cut and the whole. Each spot gets another one.
+/// A client gives up on an answer that is too late, so a shorter fault can be worse.
+fn shorter_cut(cut: Duration, spot: &Spot<'_>) -> Duration {
+    // The part with the number 0 is empty, and would repeat the whole cut.
+    cut - part(cut * 3 / 4, spot.number + 1)
 }
 
 /// Adds runs in which a message before the work is slow by less than the longest cut.

@@ -158,10 +158,11 @@ impl Recovery {
     pub fn has_stopped(&self, faults: &Injected, baseline: &Baseline, view: &View<'_>) -> bool {
         let has_work_left = match &self.written {
             Some(written) => {
-                // A holder may have ended an order or two since the faults.
-                // The deadline counts from the last of them.
-                let since = if baseline.has_jobs { faults.over } else { view.now };
-                written.have_stopped(since)
+                // With jobs, a write has stopped if it has not come since the faults.
+                // A holder may have ended an order or two since then, and block its rivals now.
+                // So with holds, any earlier write counts if it has work left.
+                let missing_since = if baseline.has_jobs { faults.over } else { view.now };
+                written.have_stopped(missing_since)
             }
             // As in `Orders::have_stopped`, a single missing order is not enough.
             None => self.orders_left > 1,

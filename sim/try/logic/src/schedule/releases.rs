@@ -87,18 +87,20 @@ impl LateReleases {
         }
     }
 
-    /// Follows a command that names the lock.
+    /// Follows a command that names the lock. If it asks for the lock, it may race with a release
+    /// of the same copy that is still on its way to the same server.
     fn hear(&mut self, sent: &LockCommand, commands: &LockCommands) {
-        let mut waiting = self.late(commands);
-        waiting.retain(|it| it.link == sent.link);
+        let mut delayed = self.late(commands);
+        delayed.retain(|it| it.link == sent.link);
         let pool = self.pools.entry(sent.link).or_default();
         pool.insert(sent.connection);
         if !commands.asks(sent) {
             return;
         }
         // The request at which the fault began was sent before this attempt.
-        pool.extend(waiting.iter().filter(|it| it.names_lock).map(|it| it.connection));
-        for late in waiting.into_iter().filter(|it| commands.releases(it) && it.would_free(sent)) {
+        // So the pool may still lack its connection.
+        pool.extend(delayed.iter().filter(|it| it.names_lock).map(|it| it.connection));
+        for late in delayed.into_iter().filter(|it| commands.releases(it) && it.would_free(sent)) {
             let beside = (sent.connection != late.connection).then_some(Race::Beside(late.id));
             let behind = (pool.len() > 1).then_some(Race::Behind);
             self.race = self.race.max(beside.or(behind));

@@ -79,8 +79,10 @@ fn ignores_clocks(runs: &mut Runs<'_>, rows: &[Row], sizes: &[Duration]) -> Resu
             return Ok(true);
         }
         // A server may grant more than it promises, so the measured lease can be too long.
-        // The pause then fails alone.
-        if has_passed(&probe(runs, Vec::from_iter(slowed(&rows[0], TICK, pause)))?) {
+        // The pause then fails alone. If it passes alone, a clock step is to blame.
+        // An attempt needs a row, and a step of one tick changes nothing.
+        let pause_alone = Vec::from_iter(slowed(&rows[0], TICK, pause));
+        if has_passed(&probe(runs, pause_alone)?) {
             break;
         }
         pause /= 2;
