@@ -116,7 +116,9 @@ fn a_run_that_could_not_have_shown_a_failure_is_not_judged() {
 
 #[test]
 fn copies_whose_grants_are_unseen_are_not_blamed_for_not_asking() {
-    let log = with(log("0 1 SET / 0 2 SET"), |it| it.plan.reading.infers_holds = true);
+    let mut log = with(log("0 1 SET / 0 2 SET"), |it| it.plan.reading.infers_holds = true);
+    // The real recorder counts no rival before the first grant.
+    log.observations.contention.rivals.clear();
     let causes = Vec::from_iter(check(&settings(), &log).doubts.into_iter().map(|it| it.cause));
     assert_eq!(causes, ["fencepost saw no grant, so it could not aim a fault."]);
 }
