@@ -3,7 +3,7 @@
 import re
 
 from figures import value
-from pages import table_problems
+from pages import rows, table_problems
 from report import GROUPS, SAMPLE, locks
 
 HEAD = """\
@@ -52,17 +52,33 @@ def causes(row):
     return ", ".join(delays + [f"{name} {min(work)}".strip() for name, work in outages.items()])
 
 
+def cells_of_report(lock):
+    """Returns the first cells of a row, which follow from the lock report."""
+    row = locks()[lock]
+    return [
+        f"{LOCKS[lock]} (`{lock}`)",
+        re.sub(r" \(.*\)|, not renewed", "", row["lease"]),
+        causes(row),
+        next(DATA[level] for level in DATA if level in (row[group] for group in GROUPS)),
+    ]
+
+
+def differences_from_report():
+    """Needs no check, so each run compares all rows."""
+    shown = [list(row.values()) for row in rows("README.md")]
+    for lock in LOCKS:
+        if locks()[lock]["everyday"] != "holds":
+            yield f"README.md says that all its locks hold under everyday faults, and {lock} does not"
+        cells = cells_of_report(lock)
+        if not any(row[: len(cells)] == cells for row in shown):
+            yield f"`.ci/manual table --write --row {lock}` renews a row of README.md. The lock report has: {' | '.join(cells)}"
+
+
 def problems(fencepost, choice):
     lines = []
     for lock in choice.rows(LOCKS, [], SAMPLE):
-        row, title = locks()[lock], LOCKS[lock]
-        if row["everyday"] != "holds":
-            yield f"README.md says that all its locks hold under everyday faults, and {lock} does not"
         cells = [
-            f"{title} (`{lock}`)",
-            re.sub(r" \(.*\)|, not renewed", "", row["lease"]),
-            causes(row),
-            next(DATA[level] for level in DATA if level in (row[group] for group in GROUPS)),
+            *cells_of_report(lock),
             with_token(fencepost, WITH_TOKEN.get(lock, lock), "shop.fencing=reads-and-writes"),
             with_token(fencepost, lock, "shop.token_from=store"),
         ]
