@@ -17,7 +17,7 @@ jobs:
   check:
     uses: ./.github/workflows/parts.yml
     with:
-      parts: '["lints", "scripts", "own-code", "oldest-rust"]'
+      parts: '["lints", "scripts", "dependencies", "own-code", "oldest-rust"]'
 
   readme:
     uses: ./.github/workflows/readme.yml
