@@ -87,23 +87,30 @@
 //!
 //! [`Scenario`]: scenario::Scenario
 
-#![cfg_attr(
-    not(all(feature = "lab", feature = "serve", feature = "try", target_os = "linux")),
-    allow(dead_code, unused_imports, reason = "some helpers serve only the parts that are off")
-)]
-
+#[doc(inline)]
+pub use fencepost_check::check;
 #[doc(inline)]
 pub use fencepost_faults as faults;
+#[cfg(feature = "lab")]
+#[doc(hidden)]
+pub use fencepost_lab::lab;
+#[doc(hidden)]
+pub use fencepost_lessons::{gallery, lessons};
 #[doc(inline)]
 pub use fencepost_report::report;
-use fencepost_report::{catalogue, writing};
+use fencepost_report::writing;
 #[doc(hidden)]
 pub use fencepost_report::{compare, counterfactual, exhaust, hunt, likelihood};
-use fencepost_scenario::{backends, owners};
 #[doc(inline)]
 pub use fencepost_scenario::{corpus, determinism, own, scenario};
 #[doc(hidden)]
 pub use fencepost_scenario::{seeds, shrink, story};
+#[cfg(all(feature = "serve", unix))]
+#[doc(hidden)]
+pub use fencepost_serve::{processes, serve};
+#[cfg(all(feature = "try", target_os = "linux"))]
+#[doc(inline)]
+pub use fencepost_try_runner::trial;
 #[doc(inline)]
 pub use fencepost_world::judge;
 
@@ -142,23 +149,10 @@ pub mod prelude {
     };
 }
 
-pub mod check;
 pub mod claim;
+#[cfg(feature = "cli")]
 #[doc(hidden)]
-pub mod gallery;
-#[cfg(feature = "lab")]
-#[doc(hidden)]
-pub mod lab;
-#[doc(hidden)]
-pub mod lessons;
-#[cfg(all(feature = "serve", unix))]
-#[doc(hidden)]
-pub mod processes;
-#[cfg(all(feature = "serve", unix))]
-#[doc(hidden)]
-pub mod serve;
-#[cfg(all(feature = "try", target_os = "linux"))]
-pub mod trial;
+pub mod cli;
 
 /// The allocator of the command, which makes the runs of the tests faster.
 #[cfg(all(test, feature = "cli", target_os = "linux", not(madsim)))]

@@ -5,15 +5,15 @@ use std::ops::Range;
 use std::path::PathBuf;
 
 use clap::{Parser, Subcommand, ValueEnum};
-use fencepost::counterfactual::Setting;
-use fencepost::hunt::Shard;
-use fencepost::judge::ViolationKind;
 use fencepost_faults::FaultKind;
 
 use super::{
     check, compare, counterfactual, exhaust, hunt, lab, likelihood, new, output, scenarios, schema,
     serve, shell, shrink, source, try_program,
 };
+use crate::counterfactual::Setting;
+use crate::hunt::Shard;
+use crate::judge::ViolationKind;
 
 /// Tests distributed locks: runs them in a simulation under pauses, crashes, network cuts and wrong clocks, and shows when
 /// two clients hold the same lock.

@@ -9,13 +9,6 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::ValueEnum;
-use fencepost::check::{
-    self, Assumed, Check, CheckError, CheckReport, Choice, GroupReport, NoQuestion, Question,
-    TextOptions, Trouble, UnknownLock, known_locks,
-};
-use fencepost::judge::Level;
-use fencepost::report::html::Besides;
-use fencepost::scenario::{Backend, Scenario};
 use fencepost_faults::toml::same_name;
 use fencepost_report::writing::paint::printable;
 use fencepost_report::writing::words::in_shell;
@@ -23,6 +16,13 @@ use miette::{Report, miette};
 
 use self::about::{about, list};
 use super::{Ending, Failed, compare, hunt, new, output, progress, source};
+use crate::check::{
+    self, Assumed, Check, CheckError, CheckReport, Choice, GroupReport, NoQuestion, Question,
+    TextOptions, Trouble, UnknownLock, known_locks,
+};
+use crate::judge::Level;
+use crate::report::html::Besides;
+use crate::scenario::{Backend, Scenario};
 
 #[derive(clap::Args)]
 pub struct Arguments {
@@ -457,7 +457,7 @@ fn show_run(
             (run.clone().but(|s| s.title = format!("{} ({name})", s.title)), name.clone())
         }
     };
-    let scenario = fencepost::check::with_small_stock(&scenario);
+    let scenario = crate::check::with_small_stock(&scenario);
     let outcome = scenario.run(scenario.seed).map_err(|failure| miette!("{failure}"))?;
     arguments.write_scenario(&scenario)?;
     let replay = format!("{} --run {name}", arguments.command(question));
@@ -466,7 +466,7 @@ fn show_run(
             let colour = output::wants_colour(&io::stdout());
             output::page(out, &scenario, &outcome, colour, Some(&replay))
         }
-        CheckFormat::Json => fencepost::report::json(&scenario, &outcome, out),
+        CheckFormat::Json => crate::report::json(&scenario, &outcome, out),
         CheckFormat::Html => {
             let besides = Besides::of(&scenario, &outcome);
             out.write_all(besides.page(&scenario, &outcome, Some(&replay)).as_bytes())

@@ -3,13 +3,13 @@
 use std::io::{self, Write as _};
 use std::ops::Range;
 
-use fencepost::compare::{
-    self, Compare, CompareError, CompareReport, Row, TextOptions, find_row, scenario_of,
-};
-use fencepost::seeds;
 use miette::{Report, miette};
 
 use super::{CompareArguments, CompareFormat, Ending, Failed, output, progress};
+use crate::compare::{
+    self, Compare, CompareError, CompareReport, Row, TextOptions, find_row, scenario_of,
+};
+use crate::seeds;
 
 pub fn main(arguments: &CompareArguments) -> Result<Ending, Failed> {
     if let Some(cell) = &arguments.cell {

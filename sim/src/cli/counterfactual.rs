@@ -2,10 +2,10 @@
 
 use std::io::{self, Write as _};
 
-use fencepost::counterfactual::{self, Counterfactual, NotRun, Setting, TextOptions};
 use miette::{Report, miette};
 
 use super::{CounterfactualArguments, Ending, Failed, HuntFormat, output, source};
+use crate::counterfactual::{self, Counterfactual, NotRun, Setting, TextOptions};
 
 pub fn main(arguments: &CounterfactualArguments) -> Result<Ending, Failed> {
     let path = &arguments.scenario;

@@ -3,13 +3,13 @@
 use std::io::{self, Write as _};
 use std::path::Path;
 
-use fencepost::gallery::{self, GalleryError, Told};
-use fencepost::lessons::{self, CHAPTERS, Lesson, class};
-use fencepost::report;
 use miette::{IntoDiagnostic, Report, WrapErr, miette};
 
 use super::output::{self, Out, width};
 use super::{DemoArguments, Ending, Failed};
+use crate::gallery::{self, GalleryError, Told};
+use crate::lessons::{self, CHAPTERS, Lesson, class};
+use crate::report;
 
 pub fn main(arguments: &DemoArguments) -> Result<Ending, Failed> {
     let named =

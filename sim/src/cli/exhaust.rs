@@ -2,8 +2,6 @@
 
 use std::io::{self, Write as _};
 
-use fencepost::exhaust::{self, Exhaust};
-use fencepost::scenario::{Failure, Scenario};
 use fencepost_faults::FaultKind;
 use fencepost_faults::toml::same_name;
 use miette::miette;
@@ -11,6 +9,8 @@ use miette::miette;
 use super::folder::{self, Folder};
 use super::resume::resume;
 use super::{Ending, ExhaustArguments, Failed, HuntFormat, hunt, output, progress, source};
+use crate::exhaust::{self, Exhaust};
+use crate::scenario::{Failure, Scenario};
 
 pub fn main(arguments: &ExhaustArguments) -> Result<Ending, Failed> {
     let scenario = source::scenario(&arguments.scenario)?;

@@ -6,11 +6,11 @@ use std::io;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
-use fencepost::hunt::{self, HuntError, HuntReport};
 use miette::{IntoDiagnostic, Report, WrapErr, miette};
 
 use super::output;
 use super::progress::Progress;
+use crate::hunt::{self, HuntError, HuntReport};
 
 pub const REPORT: &str = "report.json";
 

@@ -6,9 +6,6 @@ use std::num::NonZeroUsize;
 use std::ops::ControlFlow;
 use std::sync::atomic::Ordering;
 
-use fencepost::hunt::{self, Hunt, HuntReport, Pace, Shard, Stories, TextOptions};
-use fencepost::judge::Level;
-use fencepost::scenario::Scenario;
 use miette::{IntoDiagnostic, Report, WrapErr};
 use xxhash_rust::xxh3::Xxh3;
 
@@ -16,6 +13,9 @@ use super::check::Accepted;
 use super::folder::{self, Folder};
 use super::resume::resume;
 use super::{Ending, Failed, HuntArguments, HuntFormat, output, progress, source};
+use crate::hunt::{self, Hunt, HuntReport, Pace, Shard, Stories, TextOptions};
+use crate::judge::Level;
+use crate::scenario::Scenario;
 
 /// A higher number of threads is a typing error.
 const MAX_JOBS: usize = 1024;

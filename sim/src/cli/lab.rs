@@ -7,12 +7,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use fencepost::lab::{Lab, LabError, Start};
-use fencepost::scenario::Scenario;
 use miette::{IntoDiagnostic as _, Report, WrapErr as _, miette};
 use signal_hook::consts::{SIGINT, SIGTERM};
 
 use super::{Ending, Failed, source};
+use crate::lab::{Lab, LabError, Start};
+use crate::scenario::Scenario;
 
 #[derive(clap::Args)]
 pub struct Arguments {
@@ -50,18 +50,18 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
 /// A lesson comes first, then a file, then a scenario that comes with fencepost.
 fn start(named: &Path) -> Result<Start, Report> {
     let name = named.to_str().unwrap_or_default();
-    if fencepost::lessons::find(name).is_some()
+    if crate::lessons::find(name).is_some()
         && let Some(lesson) = Start::known(name)
     {
         return Ok(lesson);
     }
     let (name, text) = source::text(named)?;
     Scenario::from_toml(&name, &text)?;
-    let is_known = fencepost::corpus::find(&name).is_some_and(|known| known.toml == text);
+    let is_known = crate::corpus::find(&name).is_some_and(|known| known.toml == text);
     // The page must not show the user's folder.
     let file = Path::new(&name).file_name().unwrap_or_default().to_string_lossy();
     let file = if is_known { format!("{file}.toml") } else { file.into_owned() };
-    let is_lesson = fencepost::lessons::find(&name).is_some();
+    let is_lesson = crate::lessons::find(&name).is_some();
     let known = Start::known(&name).filter(|_| is_known && !is_lesson);
     Ok(known.unwrap_or_else(|| Start::text(text).named(&file)))
 }

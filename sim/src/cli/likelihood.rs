@@ -2,10 +2,10 @@
 
 use std::io::{self, Write as _};
 
-use fencepost::likelihood::{self, Likelihood, TextOptions};
 use miette::miette;
 
 use super::{Ending, Failed, HuntFormat, LikelihoodArguments, output, progress, source};
+use crate::likelihood::{self, Likelihood, TextOptions};
 
 pub fn main(arguments: &LikelihoodArguments) -> Result<Ending, Failed> {
     let scenario = source::scenario(&arguments.scenario)?;

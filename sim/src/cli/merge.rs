@@ -2,12 +2,12 @@
 
 use std::io::{self, Write as _};
 
-use fencepost::hunt::{self, MergeError, TextOptions};
 use miette::{Report, miette};
 
 use super::folder::read_report;
 use super::hunt::{passes, text};
 use super::{Ending, Failed, HuntFormat, MergeArguments, output};
+use crate::hunt::{self, MergeError, TextOptions};
 
 pub fn main(arguments: &MergeArguments) -> Result<Ending, Failed> {
     let read = |path: &std::path::PathBuf| {

@@ -39,8 +39,6 @@ mod unavailable;
 use std::process::ExitCode;
 
 use clap::{CommandFactory as _, FromArgMatches as _};
-use fencepost::determinism::Divergence;
-use fencepost::scenario::render;
 use miette::Report;
 use tracing_subscriber::filter::Targets;
 use tracing_subscriber::layer::SubscriberExt as _;
@@ -55,6 +53,8 @@ use self::arguments::{
 use self::unavailable::serve;
 #[cfg(not(target_os = "linux"))]
 use self::unavailable::try_program;
+use crate::determinism::Divergence;
+use crate::scenario::render;
 
 /// The result of a command that has not failed.
 enum Ending {
@@ -117,7 +117,7 @@ pub fn main() -> ExitCode {
 /// help nor the completions have them.
 #[cfg(target_os = "linux")]
 fn help_with_processes() -> Option<ExitCode> {
-    use fencepost::processes::{reaper, starter};
+    use crate::processes::{reaper, starter};
 
     match std::env::args_os().nth(1)?.to_str()? {
         reaper::ARGUMENT => {
@@ -169,10 +169,9 @@ fn conclude(result: Result<Ending, Failed>) -> u8 {
 
 #[cfg(test)]
 mod tests {
-    use fencepost::world::SimTime;
-    use fencepost::world::history::RecordId;
-
     use super::*;
+    use crate::world::SimTime;
+    use crate::world::history::RecordId;
 
     #[test]
     fn the_arguments_are_consistent() {

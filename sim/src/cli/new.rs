@@ -6,10 +6,10 @@ use std::fs::File;
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
-use fencepost::scenario::{Backend, Recipe, SCHEMA_FILE as SCHEMA, first};
 use miette::{IntoDiagnostic as _, Report, WrapErr as _, miette};
 
 use super::{Ending, Failed, output, schema};
+use crate::scenario::{Backend, Recipe, SCHEMA_FILE as SCHEMA, first};
 
 #[derive(clap::Args)]
 pub struct Arguments {
@@ -101,11 +101,10 @@ pub fn read_backend(name: &str) -> Result<Backend, String> {
 
 #[cfg(test)]
 mod tests {
-    use fencepost::hunt::Hunt;
-    use fencepost::judge::ViolationKind::TwoHolders;
-    use fencepost::scenario::Scenario;
-
     use super::*;
+    use crate::hunt::Hunt;
+    use crate::judge::ViolationKind::TwoHolders;
+    use crate::scenario::Scenario;
 
     #[test]
     #[cfg_attr(not(long_tests), ignore = "second tier")]

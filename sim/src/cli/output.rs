@@ -6,9 +6,10 @@ use std::io::{self, BufWriter, IsTerminal, Write};
 use std::path::{MAIN_SEPARATOR, Path, PathBuf};
 
 use clap::builder::{PathBufValueParser, TypedValueParser};
-use fencepost::report::{self, TextOptions};
-use fencepost::scenario::{Outcome, Scenario};
 use miette::{IntoDiagnostic, Report, WrapErr};
+
+use crate::report::{self, TextOptions};
+use crate::scenario::{Outcome, Scenario};
 
 pub type Out<'a> = BufWriter<Box<dyn Write + 'a>>;
 

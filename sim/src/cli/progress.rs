@@ -6,12 +6,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use fencepost::hunt::HuntReport;
 use indicatif::{ProgressBar, ProgressStyle};
 use miette::{IntoDiagnostic, Report, WrapErr};
 use signal_hook::consts::SIGINT;
 
 use super::INTERRUPTED;
+use crate::hunt::HuntReport;
 
 /// Gets the report ten times a second. It breaks when the user has pressed Ctrl-C.
 pub type Progress<'a> = &'a mut dyn FnMut(&HuntReport) -> ControlFlow<()>;

@@ -5,12 +5,12 @@
 
 use std::path::Path;
 
-use fencepost::exhaust::Exhaust;
-use fencepost::hunt::{AnotherHunt, Hunt, HuntError, HuntReport};
 use miette::{Report, miette};
 
 use super::output;
 use super::progress::{self, Progress};
+use crate::exhaust::Exhaust;
+use crate::hunt::{AnotherHunt, Hunt, HuntError, HuntReport};
 
 /// A hunt or an exhaustive search.
 pub trait Search: Clone {

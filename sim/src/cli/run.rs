@@ -2,15 +2,15 @@
 
 use std::io::{self, Write as _};
 
-use fencepost::determinism::{self, NotTheSame};
-use fencepost::report;
-use fencepost::report::html::Besides;
-use fencepost::scenario::{Failure, Outcome, Scenario};
-use fencepost::world::history::RecordId;
-use fencepost::world::{LimitReached, RunError};
 use miette::{Report, miette};
 
 use super::{Ending, Failed, Format, RunArguments, output, source};
+use crate::determinism::{self, NotTheSame};
+use crate::report;
+use crate::report::html::Besides;
+use crate::scenario::{Failure, Outcome, Scenario};
+use crate::world::history::RecordId;
+use crate::world::{LimitReached, RunError};
 
 pub fn main(arguments: &RunArguments) -> Result<Ending, Failed> {
     let scenario = source::scenario_with(&arguments.scenario, &arguments.set)?;

@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
-use fencepost::corpus::{self, Known};
-use fencepost::scenario::Scenario;
 use miette::miette;
 
 use super::output::{self, Out};
 use super::{Ending, Failed, source};
+use crate::corpus::{self, Known};
+use crate::scenario::Scenario;
 
 #[derive(clap::Args)]
 pub struct Arguments {

@@ -3,9 +3,9 @@
 use std::path::PathBuf;
 
 use clap::ValueEnum;
-use fencepost::scenario;
 
 use super::{Ending, Failed, output};
+use crate::scenario;
 
 #[derive(clap::Args)]
 pub struct Arguments {

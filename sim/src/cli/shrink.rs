@@ -2,13 +2,13 @@
 
 use std::io::Write as _;
 
-use fencepost::judge::ViolationKind;
-use fencepost::scenario::Scenario;
-use fencepost::shrink::{Shrink, Shrunk};
 use fencepost_faults::toml::same_name;
 use miette::miette;
 
 use super::{Ending, Failed, ShrinkArguments, output, source};
+use crate::judge::ViolationKind;
+use crate::scenario::Scenario;
+use crate::shrink::{Shrink, Shrunk};
 
 pub fn main(arguments: &ShrinkArguments) -> Result<Ending, Failed> {
     let scenario = source::scenario(&arguments.scenario)?;

@@ -3,13 +3,13 @@
 use std::borrow::Cow;
 use std::path::{Path, PathBuf};
 
-use fencepost::corpus::{self, Known};
-use fencepost::counterfactual::{self, Setting, SettingError, Unsettable};
-use fencepost::scenario::{Scenario, ScenarioError};
 use fencepost_faults::toml::near_miss;
 use miette::{Report, miette};
 
 use super::output;
+use crate::corpus::{self, Known};
+use crate::counterfactual::{self, Setting, SettingError, Unsettable};
+use crate::scenario::{Scenario, ScenarioError};
 
 /// A value of `--set`.
 #[derive(Clone)]

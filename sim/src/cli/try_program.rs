@@ -15,12 +15,6 @@ use std::{fmt, fs};
 
 use clap::ValueEnum;
 use clap::builder::ArgPredicate::IsPresent;
-use fencepost::check::Assumed;
-use fencepost::judge::{Level, ViolationKind};
-use fencepost::scenario::Backend;
-use fencepost::trial::{
-    self, End, Repeats, SavedPlan, Scope, Settings, Trial, TrialError, Trials, Trouble, Workers,
-};
 use fencepost_faults::show;
 use fencepost_faults::toml::{QuantityError, parse_duration, same_name};
 use fencepost_search::table::SERVER_DOWN;
@@ -30,6 +24,12 @@ use miette::{IntoDiagnostic as _, Report, WrapErr as _, miette};
 use self::progress::{announce, spinner, with_reports};
 use self::search::Search;
 use super::{Ending, Failed, compare, hunt, output, serve, shrink};
+use crate::check::Assumed;
+use crate::judge::{Level, ViolationKind};
+use crate::scenario::Backend;
+use crate::trial::{
+    self, End, Repeats, SavedPlan, Scope, Settings, Trial, TrialError, Trials, Trouble, Workers,
+};
 
 /// The number of runs of a failing plan, unless it replays or the user sets one.
 const REPEATS: u32 = 3;

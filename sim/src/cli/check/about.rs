@@ -2,11 +2,11 @@
 
 use std::io::{self, Write as _};
 
-use fencepost::check::{Check, KnownLock, Question, known_locks};
-use fencepost::scenario::{Backend, Recipe};
 use fencepost_report::writing::paint::{PAGE_WIDTH, wrap};
 
 use super::output;
+use crate::check::{Check, KnownLock, Question, known_locks};
+use crate::scenario::{Backend, Recipe};
 
 /// Lists the known locks by language.
 pub fn list(out: &mut output::Out<'_>) -> io::Result<()> {

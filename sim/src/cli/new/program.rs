@@ -3,11 +3,11 @@
 use std::io::Write as _;
 use std::path::Path;
 
-use fencepost::check::{Driver, Question};
-use fencepost::scenario::Backend;
 use miette::{IntoDiagnostic as _, Report, WrapErr as _, miette};
 
+use crate::check::{Driver, Question};
 use crate::cli::{Ending, Failed, output};
+use crate::scenario::Backend;
 
 pub fn main(library: &str, file: Option<&Path>) -> Result<Ending, Failed> {
     let (driver, servers) = find(library)?;

@@ -4,10 +4,10 @@ use std::io::{self, Read as _, Write as _};
 use std::path::Path;
 use std::{fmt, fs};
 
-use fencepost::trial::SavedPlan;
 use miette::{Report, miette};
 
 use super::{Arguments, check_writable, output};
+use crate::trial::SavedPlan;
 
 /// The JSON of a run with the most output is smaller than this.
 const LARGEST_REPORT: u64 = 256 << 20;

@@ -5,13 +5,13 @@ use std::num::NonZeroUsize;
 use std::ops::Range;
 use std::os::unix::net::UnixStream;
 
-use fencepost::check::Assumed;
-use fencepost::judge::Level;
-use fencepost::trial::{self, Scope, Settings, Trial, Trials, Workers};
 use miette::{IntoDiagnostic as _, Report};
 
 use super::progress::{announce, spinner, with_reports};
 use super::{Arguments, Ending, Faults, TrialFormat, output, plans, replay};
+use crate::check::Assumed;
+use crate::judge::Level;
+use crate::trial::{self, Scope, Settings, Trial, Trials, Workers};
 
 /// A search that has had its first run.
 pub struct Search<'s> {

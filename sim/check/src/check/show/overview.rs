@@ -1,0 +1,244 @@
+//! The lock report: all known locks with their margins and cases, as a page of the manual.
+
+use std::fmt::Write as _;
+use std::ops::ControlFlow;
+
+use serde::Serialize;
+
+use super::rows;
+use crate::check::margin::SizedFault;
+use crate::check::times::about;
+use crate::check::{
+    Case, Check, CheckError, CheckReport, Driver, KnownLock, LockReport, Margin, Progress,
+    Question, known_locks,
+};
+use crate::hunt::HuntReport;
+use crate::judge::Level;
+use crate::scenario::Backend;
+
+/// The checks of all known locks.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Overview {
+    /// The release of fencepost.
+    pub version: &'static str,
+    pub checks: Vec<CheckReport>,
+    /// The locks that no recipe matches, with the reason.
+    pub missing: Vec<(String, String)>,
+}
+
+/// Checks all known locks on all their servers, without cures.
+///
+/// # Errors
+///
+/// A lock cannot be run, or `progress` stopped the checks.
+pub fn overview(
+    prepare: impl Fn(Check) -> Check,
+    progress: Progress<'_>,
+) -> Result<Overview, CheckError> {
+    overview_of(|_| true, prepare, progress)
+}
+
+/// Returns the page `old` with new results in the rows that `only` names as `LOCK@SERVERS`, and in those that it lacks.
+///
+/// # Errors
+///
+/// Those of [`overview`].
+#[doc(hidden)]
+pub fn renewed_overview(
+    old: &str,
+    only: &[String],
+    prepare: impl Fn(Check) -> Check,
+    progress: Progress<'_>,
+) -> Result<String, CheckError> {
+    let kept = |name: &str| {
+        let line = old.lines().find(|it| it.starts_with(&format!("| `{name}`")));
+        line.filter(|_| only.iter().all(|it| it != name))
+    };
+    let overview = overview_of(|name| kept(name).is_none(), prepare, progress)?;
+    let (mut new, mut rows) = (overview.checks.iter().map(Row::of), Vec::new());
+    for lock in known_locks().iter().filter(|it| it.missing.is_none()) {
+        rows.extend(questions(lock).filter_map(|question| {
+            let servers = servers_of(&question);
+            let Some(line) = kept(&name(&lock.name, servers)) else { return new.next() };
+            let (language, lock) = (Some(lock.language.clone()), lock.name.clone());
+            Some(Row { language, lock, servers, line: line.to_owned() })
+        }));
+    }
+    Ok(overview.page(&rows))
+}
+
+/// Checks the locks that `is_wanted` takes by their [`name`].
+fn overview_of(
+    is_wanted: impl Fn(&str) -> bool,
+    prepare: impl Fn(Check) -> Check,
+    progress: Progress<'_>,
+) -> Result<Overview, CheckError> {
+    let mut overview =
+        Overview { version: env!("CARGO_PKG_VERSION"), checks: Vec::new(), missing: Vec::new() };
+    let mut runs = 0;
+    for lock in known_locks() {
+        if let Some(missing) = lock.missing {
+            overview.missing.push((lock.name, missing));
+            continue;
+        }
+        for question in questions(&lock).filter(|it| is_wanted(&name(&lock.name, servers_of(it)))) {
+            let mut last = runs;
+            let mut all = |so_far: &HuntReport| -> ControlFlow<()> {
+                let mut all = so_far.clone();
+                all.seeds += runs;
+                last = last.max(all.seeds);
+                progress(&all)
+            };
+            let report = prepare(Check::new(question)).troubles(&mut all)?;
+            runs = last;
+            overview.checks.push(report);
+        }
+    }
+    Ok(overview)
+}
+
+/// The lock on each of its servers. A test asks all of them.
+pub fn questions(lock: &KnownLock) -> impl Iterator<Item = Question> {
+    lock.on
+        .iter()
+        .filter_map(|on| Question::about(&lock.name, Backend::named(on).as_ref(), &[]).ok())
+}
+
+fn servers_of(question: &Question) -> &'static str {
+    question.scenario.backend.as_ref().map_or("none", Backend::as_str)
+}
+
+/// Returns the name of a row. It drops the product from servers such as `PRODUCT-cluster`.
+fn name(lock: &str, servers: &str) -> String {
+    format!("{lock}@{}", servers.split_once('-').map_or(servers, |(_, rest)| rest))
+}
+
+/// One lock on one kind of servers.
+struct Row {
+    language: Option<String>,
+    lock: String,
+    servers: &'static str,
+    line: String,
+}
+
+impl Row {
+    fn of(check: &CheckReport) -> Self {
+        let (lock, servers) = (&check.lock, check.servers);
+        let groups: Vec<&str> = check.groups.iter().map(|it| it.level.as_str()).collect();
+        let line = format!(
+            "| `{}` {} | {} | {} | {} | {} | {} | {} |",
+            name(&lock.name, servers),
+            lock.version.as_deref().unwrap_or_default(),
+            groups.join(" | "),
+            evidence(lock),
+            rows::lease(check),
+            SizedFault::ALL.map(|fault| margin(check, fault)).join(" | "),
+            lost_lock(check),
+            cases(check)
+        );
+        Self { language: lock.language.clone(), lock: lock.name.clone(), servers, line }
+    }
+}
+
+impl Overview {
+    /// Returns the report as a page in Markdown.
+    pub fn to_markdown(&self) -> String {
+        self.page(&Vec::from_iter(self.checks.iter().map(Row::of)))
+    }
+
+    fn page(&self, rows: &[Row]) -> String {
+        let mut page = format!(
+            "<!-- Written by `fencepost check --all`. -->\n# The lock report\n\n\
+             Each lock has its library's defaults, once it is set up for these servers: Quartz, for example, needs \
+             `isClustered=true`. `fencepost check NAME` shows the details of a lock, and what would help. [The reference of `check`](check.md) explains the margins, the cases and the levels.\n\n\
+             * `everyday`, `outages` and `long-delays` are the levels of these [groups of faults](check.md#groups).\n\
+             * A margin is the smallest fault that gives two holders or loses data. `none` means that no size does, up to 10 min or two \
+             leases, whichever is longer. A time in brackets is only the client's time-out for the store.\n\
+             * `lost-lock` is the shortest outage of the servers that costs a healthy holder its lock. `restart` means that \
+             the servers also forget the lock at any restart. A lock that does not renew has `–`.\n\
+             * Each cell has the worse result of [short and long work](check.md#if-you-set-no-work). The last column names every case that fails.\n\
+             * `?` means not judged.\n\
+             * `run` means that the real library ran on such servers under the same faults, and that a test compares \
+             it with the model. `read` means that the model follows the library's source. [The evidence](check.md#run-or-read) has more.\n\
+             * fencepost {} wrote this page.\n",
+            self.version,
+        );
+        // Writing into a string cannot fail.
+        for rows in rows.chunk_by(|one, next| one.language == next.language) {
+            let language = rows[0].language.as_deref().unwrap_or_default();
+            let faults = SizedFault::ALL.map(SizedFault::as_str).join(" | ");
+            let _ = write!(
+                page,
+                "\n## {language}\n\n| lock | everyday | outages | long-delays | evidence | lease | {faults} | lost-lock | cases that fail |\n|---|---|---|---|---|---|--:|--:|--:|--:|--:|---|\n"
+            );
+            page.extend(rows.iter().map(|it| it.line.clone() + "\n"));
+        }
+        let differences: String = rows.iter().flat_map(differences).collect();
+        if !differences.is_empty() {
+            page += "\n## Where the real library differs from its model\n\n";
+            page += &differences;
+        }
+        if !self.missing.is_empty() {
+            page += "\n## Not modelled yet\n\n";
+            for (name, missing) in &self.missing {
+                let _ = writeln!(page, "* `{name}`: {missing}");
+            }
+        }
+        page
+    }
+}
+
+/// Says whether the real library was run on such servers, or only its source was read.
+fn evidence(lock: &LockReport) -> String {
+    match &lock.run_version {
+        None if lock.partly_run.is_some() => "partly run".to_owned(),
+        None => "read".to_owned(),
+        run if *run == lock.version => "run".to_owned(),
+        Some(run) => format!("run ({run})"),
+    }
+}
+
+/// Returns an item of a list for each difference that a run of the real library has shown.
+fn differences(row: &Row) -> Vec<String> {
+    let (name, servers) = (&row.lock, row.servers);
+    let all = Driver::of(name).into_iter().flat_map(|driver| driver.differences(servers));
+    all.map(|difference| format!("* `{name}` on {servers}: {difference}\n")).collect()
+}
+
+/// Returns the smaller margin of both holds.
+fn margin(check: &CheckReport, fault: SizedFault) -> String {
+    let margins = || check.margins.iter().filter(|it| it.fault == fault.as_str());
+    match margins().filter_map(Margin::breaks_from).min() {
+        Some(0) => "0".to_owned(),
+        Some(size) if margins().any(|it| it.is_store_timeout && it.breaks_from() == Some(size)) => {
+            format!("({})", about(size))
+        }
+        Some(size) => about(size),
+        None if margins().any(|it| it.level == Level::NotJudged) => "?".to_owned(),
+        None => "none".to_owned(),
+    }
+}
+
+fn lost_lock(check: &CheckReport) -> String {
+    let Some(lost) = &check.lost_lock else { return "–".to_owned() };
+    let size = lost.lost_lock_ms.map_or_else(|| "?".to_owned(), about);
+    if lost.forgotten_at_restart { size + ", restart" } else { size }
+}
+
+/// Names the cases that do not hold, by their worst level.
+fn cases(check: &CheckReport) -> String {
+    let worst = check.cases.chunk_by(|one, next| one.name == next.name);
+    let worst: Vec<&Case> =
+        worst.filter_map(|group| group.iter().max_by_key(|it| it.level)).collect();
+    let name = |it: &&Case| match it.needs_long_work {
+        true => format!("{} (from {} of work)", it.name, about(it.hold_ms)),
+        false => it.name.to_owned(),
+    };
+    let of_level = |level: Level| {
+        let names: Vec<String> = worst.iter().filter(|it| it.level == level).map(name).collect();
+        (!names.is_empty()).then(|| format!("**{level}:** {}", names.join(", ")))
+    };
+    let levels = [Level::LosesData, Level::GetsStuck, Level::Overlaps, Level::NotJudged];
+    levels.into_iter().filter_map(of_level).collect::<Vec<_>>().join("; ")
+}

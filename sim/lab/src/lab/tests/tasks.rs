@@ -1,0 +1,350 @@
+//! The tasks of the lessons, and what a task keeps.
+
+use serde_json::{Value, json};
+
+use super::super::opening;
+use super::{answer, edited};
+use crate::lessons::class;
+use crate::{corpus, lessons};
+
+/// A change that adds a fault at an event of a buyer.
+macro_rules! add {
+    ($fault:literal, $event:literal, $buyer:literal) => {
+        concat!("add=", $fault, " when={event='", $event, "',node='buyer-", $buyer, "'}")
+    };
+}
+
+const AFTER_THE_READ: &str = add!("pause for=15s node=buyer-1", "stock-seen", 1);
+const LONGER_PAUSE: &str = add!("pause for=30s node=buyer-1", "stock-seen", 1);
+const SPLIT: &str = add!(
+    r#"partition for=6s between=["redis-1","redis-2"] and=["redis-3","sentinel-1","sentinel-2","sentinel-3"]"#,
+    "acquiring",
+    2
+);
+const AT_A_TIME: &str = "add=pause node=buyer-1 at=1900ms for=15s";
+
+/// The changes that the hint of each task suggests, in the order of the tasks.
+pub const SOLUTIONS: [(&str, &[&[&str]]); 23] = [
+    ("race", &[&["lock=set-nx"]]),
+    ("jvm", &[&["backend.processes=2"]]),
+    ("expiry", &[&["lock=set-nx"]]),
+    ("release", &[&["lock=set-nx"]]),
+    ("full-memory", &[&["backend.maxmemory_policy=noeviction"]]),
+    (
+        "paused-holder",
+        &[
+            &[AFTER_THE_READ],
+            &["lock.ttl=20s"],
+            &["remove=faults.1", LONGER_PAUSE],
+            &["shop.fencing=reads-and-writes"],
+        ],
+    ),
+    ("late-write", &[&["shop.fencing=writes"]]),
+    ("clocks", &[&["shop.fencing=reads-and-writes"]]),
+    ("writes-alone", &[&["shop.fencing=reads-and-writes"]]),
+    ("forgetful-server", &[&["backend.persistence=aof-always"]]),
+    ("retry", &[&["shop.order_id=true"]]),
+    ("no-lock", &[&["shop.buyers=20"], &["lock=set-nx"]]),
+    (
+        "failover",
+        &[
+            &[add!("power-loss node=redis-1", "acquired", 2)],
+            &["lock.wait_replicas=1"],
+            &["remove=faults.1", SPLIT],
+            &["shop.token_from=store"],
+        ],
+    ),
+    (
+        "cluster",
+        &[
+            &["lock.wait_replicas=1"],
+            &["remove=faults.1", AFTER_THE_READ],
+            &["shop.token_from=store"],
+        ],
+    ),
+    (
+        "redlock",
+        &[
+            &[add!("crash for=100ms node=redis-3", "acquired", 1)],
+            &["backend.restart_delay=9s"],
+            &["remove=faults.2", add!("clock-jump node=redis-3 by=12s", "acquired", 1)],
+            &["shop.token_from=store"],
+            &[add!("pause for=2s node=buyer-1", "acquired", 1)],
+        ],
+    ),
+    ("watchdog", &[&["lock=redisson-fenced", "shop.fencing=reads-and-writes"]]),
+    (
+        "sessions",
+        &[
+            &["remove=faults.1", add!("pause for=9s node=buyer-1", "stock-seen", 1)],
+            &["lock.session_timeout=20s"],
+            &["remove=faults.1", LONGER_PAUSE],
+            &["shop.fencing=reads-and-writes"],
+        ],
+    ),
+    ("curator", &[&["lock.protection=true"]]),
+    ("leaders", &[&["lock.version=v5.7"]]),
+    ("consensus", &[&["lock.token=modify-index"]]),
+    ("read-write", &[&["shop.orders=with-stock"]]),
+    ("database", &[&["lock.stock_in=database"]]),
+    ("choosing", &[&["lock=conditional-update"]]),
+];
+
+/// Returns the changes with which each task of a lesson begins if the student follows the hints, and its solution.
+pub fn walk(lesson: &str) -> Vec<(Vec<String>, &'static [&'static str])> {
+    let (_, solutions) = SOLUTIONS.iter().find(|it| it.0 == lesson).expect(lesson);
+    let mut changes = opening::of_lesson(lessons::find(lesson).unwrap());
+    let mut tasks = Vec::new();
+    for solution in *solutions {
+        tasks.push((changes.clone(), *solution));
+        changes.extend(solution.iter().map(|it| (*it).to_owned()));
+        let so_far: Vec<&str> = changes.iter().map(String::as_str).collect();
+        changes.extend(opening::of_next_task(&edited(json!({"from": lesson}), &so_far).unwrap()));
+    }
+    tasks
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn every_lesson_has_a_task_that_its_hint_solves_and_that_is_not_solved_yet() {
+    let mut problems = Vec::new();
+    for lesson in lessons::all() {
+        let solutions = walk(lesson.name);
+        for (number, (mut changes, solution)) in (1..).zip(solutions.clone()) {
+            let task = |changes: &[String]| {
+                let found = answer(json!({"from": lesson.name, "changes": changes})).unwrap();
+                assert_eq!(found["task"]["number"], number, "{}", lesson.name);
+                assert_eq!(found["task"]["of"], solutions.len(), "{}", lesson.name);
+                found["task"].clone()
+            };
+            if task(&changes)["status"] != "" {
+                problems.push(format!("{} {number} is solved from the start", lesson.name));
+            }
+            changes.extend(solution.iter().map(|change| (*change).to_owned()));
+            let solved = task(&changes);
+            // The next task breaks a remedy with a fault.
+            let is_remedy =
+                solutions.get(number).is_some_and(|next| next.1[0].starts_with("remove="));
+            if solved["is_solved"] != !is_remedy || solved["is_narrowed"] != is_remedy {
+                problems.push(format!("{} {number}: {}", lesson.name, solved["goals"]));
+            }
+        }
+    }
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
+}
+
+/// Calls `visit` with each task as it begins, and with its solution.
+fn each_task(mut visit: impl FnMut(&str, Value, &[&str])) {
+    for lesson in std::iter::successors(class::lessons().next(), |it| class::next(it)) {
+        for (changes, solution) in walk(lesson.name) {
+            let page = answer(json!({"from": lesson.name, "changes": changes})).unwrap();
+            visit(lesson.name, page, solution);
+        }
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn each_answer_has_its_control_in_view_and_stands_on_the_teachers_page() {
+    let mut tables = [("class.md", String::new()), ("reference/lab.md", String::new())];
+    each_task(|lesson, page, solution| {
+        let has =
+            |menu: &str, it: &str| page["lesson"][menu].as_array().unwrap().contains(&json!(it));
+        let in_words = |change: &&str| {
+            let (key, value) = change.split_once('=').unwrap();
+            if let Some((fault, when)) = value.split_once(" when=") {
+                let find = |list: &str, key: &str, wanted: &str| {
+                    page[list]
+                        .as_array()
+                        .unwrap()
+                        .iter()
+                        .find(|it| it[key] == wanted)
+                        .expect(change)
+                };
+                let (offer, moment) =
+                    (find("offers", "fault", fault), find("moments", "when", when));
+                let few =
+                    page["offers"].as_array().unwrap().iter().filter(|it| it["is_main"] == true);
+                assert!(offer["is_main"] == true && few.count() <= 4, "{lesson}");
+                return format!("Fault: {}; after {}", offer["text"], moment["text"])
+                    .replace('"', "");
+            }
+            let control =
+                page["controls"].as_array().unwrap().iter().find(|it| it["change"] == key);
+            let control = control.filter(|it| it["is_main"] == true).expect(change);
+            assert!(key != "lock" || has("locks", value), "{lesson}");
+            format!("{}: `{value}`", control["label"].as_str().unwrap())
+        };
+        // The page replaces a fault by itself.
+        let typed = solution.iter().filter(|it| !it.starts_with("remove="));
+        let answer = typed.map(in_words).collect::<Vec<_>>().join("; ");
+        let is_further = !class::has(lessons::find(lesson).unwrap());
+        tables[usize::from(is_further)].1 +=
+            &format!("| `{lesson}` | {} | {answer} |\n", page["task"]["number"]);
+    });
+    for (name, table) in tables {
+        let page = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs").join(name);
+        let page = std::fs::read_to_string(page).unwrap();
+        assert!(page.contains(&table), "docs/{name} needs:\n{table}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn the_last_task_refuses_what_earlier_lessons_have_refuted() {
+    for (changes, lesson) in [
+        (&["lock=jvm"][..], "`jvm`"),
+        (&["lock=set-nx", "lock.ttl=none"], "`expiry`"),
+        (&["lock=get-lock", "backend.wait_timeout=120s"], "`paused-holder`"),
+        (&["lock=set-nx", "lock.poll=100s"], "`paused-holder`"),
+        (&["lock=pg-advisory"], "`expiry`"),
+        (&["lock=setnx-expire", "shop.fencing=reads-and-writes"], "`expiry`"),
+        (&["lock.token=value", "shop.fencing=reads-and-writes"], "`paused-holder`"),
+        (&["lock=consul-lock"], "No cure yet"),
+        (&["lock=set-nx", "shop.fencing=writes"], "`writes-alone`"),
+        (&["lock=zookeeper", "shop.fencing=writes"], "`writes-alone`"),
+    ] {
+        let task = task("choosing", changes);
+        assert!(
+            task["is_solved"] == false && task["goals"].to_string().contains(lesson),
+            "{changes:?}: {task}"
+        );
+    }
+    assert_eq!(
+        task("choosing", &["lock=zookeeper", "shop.fencing=reads-and-writes"])["is_solved"],
+        true
+    );
+}
+
+/// The current task after these changes to a lesson.
+pub fn task(lesson: &str, changes: &[&str]) -> Value {
+    answer(json!({"from": lesson, "changes": changes})).unwrap()["task"].clone()
+}
+
+/// Whether no goal asks to undo a change.
+fn is_unchanged(task: &Value) -> bool {
+    let goals = task["goals"].as_array().unwrap();
+    !goals.iter().any(|goal| goal["text"].as_str().unwrap().starts_with("Unchanged: "))
+}
+
+/// The level of the run, and the last goal of the last task of the paused holder.
+fn prevented(changes: &[&str]) -> (Value, Value, String) {
+    let changes = [&[AT_A_TIME, "task=4"], changes].concat();
+    let found = answer(json!({"from": "paused-holder", "changes": changes})).unwrap();
+    let last = found["task"]["goals"].as_array().unwrap().last().unwrap()["text"].as_str();
+    (found["level"].clone(), found["task"]["is_solved"].clone(), last.unwrap().to_owned())
+}
+
+#[test]
+fn fencing_solves_the_paused_holder_and_zookeeper_does_not() {
+    let (level, is_solved, goal) = prevented(&["shop.fencing=reads-and-writes"]);
+    assert_eq!((level, is_solved), (json!("overlaps"), json!(true)), "{goal}");
+    let (level, is_solved, goal) = prevented(&["lock=zookeeper"]);
+    assert_eq!((level, is_solved), (json!("loses-data"), json!(false)), "{goal}");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn luck_solves_no_task() {
+    let open = |changes: &[&str]| {
+        let (_, is_solved, goal) = prevented(changes);
+        assert_eq!(is_solved, false, "{changes:?}");
+        goal
+    };
+    assert_eq!(open(&["lock.recipe=zookeeper"]), "No cure yet. The fault misses the holder.");
+    assert_eq!(
+        open(&["shop.lease_check=before-write"]),
+        "No cure yet. If the fault begins right after buyer-1 checks its lease, the shop sells more than it has."
+    );
+    assert_eq!(open(&["duration=1s"]), "No cure yet. The shop sells nothing.");
+    let slow_poll = open(&["lock.poll=20s"]);
+    assert!(slow_poll.starts_with("No cure yet. If each fault is 30 s longer, "), "{slow_poll}");
+    assert_eq!(task("paused-holder", &["task=4"])["is_solved"], false);
+    assert_eq!(task("paused-holder", &["task=2"])["is_narrowed"], false);
+    assert_eq!(task("race", &["lock=set-nx", "lock.ttl=4ms"])["is_solved"], false);
+    assert_eq!(task("clocks", &["lock.poll=1s"])["is_solved"], false);
+    assert_eq!(task("clocks", &["servers=redis-cluster"])["is_solved"], false);
+    let evicts = task("full-memory", &["backend.maxmemory_policy=volatile-lru"]);
+    assert_eq!(evicts["is_solved"], false);
+    assert_eq!(task("full-memory", &["backend.maxmemory_policy=noeviction"])["is_solved"], true);
+    let blind = task("expiry", &["judge.stuck_after=10m"]);
+    assert!(blind["goals"][0]["text"].as_str().unwrap().contains("not judged"), "{blind}");
+    assert_eq!(blind["is_solved"], false);
+}
+
+#[test]
+fn a_late_write_stays_with_the_first_holder_of_another_lock() {
+    assert_eq!(task("late-write", &["lock=zookeeper"])["is_solved"], false);
+    let fenced = task("late-write", &["lock=zookeeper", "shop.fencing=reads-and-writes"]);
+    assert_eq!(fenced["is_solved"], true, "{fenced}");
+}
+
+#[test]
+fn the_first_hint_names_a_choice_of_the_page() {
+    let found = answer(json!({"from": "paused-holder"})).unwrap();
+    let read = &found["moments"][1];
+    let (text, when) = (read["text"].as_str().unwrap(), read["when"].as_str().unwrap());
+    assert!(found["task"]["hint"].as_str().unwrap().contains(&format!("'after {text}'")), "{read}");
+    let add = format!("add={} when={when}", found["offers"][0]["fault"].as_str().unwrap());
+    assert_eq!(task("paused-holder", &[&add])["is_solved"], true);
+    assert_eq!(found["lesson"]["next"], "failover");
+}
+
+#[test]
+fn a_task_compares_the_lease_by_its_length_and_not_by_its_name() {
+    let longer = task("watchdog", &["lock.recipe=set-nx", "lock.ttl=60s"]);
+    assert!(!is_unchanged(&longer) && longer["is_solved"] == false, "{longer}");
+    assert!(is_unchanged(&task("watchdog", &["lock.recipe=set-nx"])), "30 seconds too");
+    let pause = "add=pause node=buyer-1 at=2s for=15s";
+    let fenced = ["lock.recipe=redisson-fenced", "shop.fencing=reads-and-writes"];
+    let renamed = task("paused-holder", &[pause, "task=4", fenced[0], fenced[1]]);
+    assert_eq!(renamed["is_solved"], true, "{renamed}");
+}
+
+#[test]
+fn a_task_forgives_faults_that_the_lab_has_adapted_and_no_others() {
+    let unchanged = |changes: &[&str]| is_unchanged(&task("clocks", changes));
+    assert!(unchanged(&["lock.recipe=zookeeper"]));
+    assert!(!unchanged(&["lock.recipe=jvm"]), "the fault is gone with its server");
+    assert!(!unchanged(&["faults.1.by=1s"]));
+    assert!(!unchanged(&["remove=faults.1"]));
+    assert!(unchanged(&["shop.work=50ms..150ms"]), "the same value");
+}
+
+#[test]
+fn what_a_task_keeps_is_marked() {
+    let kept = |changes: &[&str]| {
+        let found = answer(json!({"from": "paused-holder", "changes": changes})).unwrap();
+        let controls = found["controls"].as_array().unwrap().iter();
+        let kept = controls.filter(|control| control["is_kept"] == true);
+        let keys = kept.map(|control| control["key"].as_str().unwrap().to_owned());
+        (found["keeps_faults"] == true, keys.collect::<Vec<_>>().join(" "))
+    };
+    let (faults, keys) = kept(&[]);
+    assert!(!faults && !keys.contains("seed"), "{keys}");
+    let (faults, keys) = kept(&["task=2"]);
+    assert!(faults && keys.contains("seed"), "{keys}");
+    let (_, keys) = kept(&["task=4", "lock.recipe=redisson-fenced"]);
+    assert!(keys.contains("lock.watchdog_timeout"), "the lease by its other name: {keys}");
+}
+
+#[test]
+fn an_edited_text_stays_in_its_task() {
+    let toml = corpus::task("paused-holder").unwrap().toml;
+    let pause = "\n[[faults]]\nkind = 'pause'\nat = '2s'\nfor = '15s'\nnode = 'buyer-1'\n";
+    let add = "add=pause node=buyer-1 at=2s for=15s";
+    let after = |text: String| task("paused-holder", &[add, "task=2", &format!("text={text}")]);
+    let fenced = after(toml.replace("fencing = \"off\"", "fencing = \"reads-and-writes\"") + pause);
+    assert_eq!(
+        (&fenced["number"], &fenced["is_solved"]),
+        (&json!(4), &json!(true)),
+        "a token is the last task: {fenced}"
+    );
+    let without_fault = after(toml.to_owned());
+    assert_eq!(without_fault["number"], 2);
+    assert!(!is_unchanged(&without_fault), "{without_fault}");
+    assert_eq!(after(toml.replace("A lease ends", "Leases end") + pause)["number"], 2);
+    assert_eq!(after(toml.replace("Sell one", "Please sell one") + pause)["number"], 2);
+    let other_tasks = after(toml.replace("Try the popular", "Try a popular"));
+    assert_eq!(other_tasks["number"], 1);
+}
