@@ -1,4 +1,4 @@
-# Runs the lints, the madsim tests and the README's commands for each change.
+# Runs the lints, the second tier, the madsim tests and the README's commands for each change.
 name: change
 
 on:
@@ -17,7 +17,7 @@ jobs:
   check:
     uses: ./.github/workflows/parts.yml
     with:
-      parts: '["lints", "scripts", "dependencies", "own-code", "oldest-rust"]'
+      parts: '["lints", "scripts", "dependencies", "long", "ignored", "madsim-tests", "oldest-rust"]'
 
   readme:
     uses: ./.github/workflows/readme.yml

@@ -1,4 +1,4 @@
-//! The search of `docs/rust.md`. `.ci/own-lock` also runs it under madsim.
+//! The search of `docs/rust.md`. `.ci/rust-guide` also runs it under madsim.
 
 use fencepost::prelude::*;
 

@@ -5,7 +5,7 @@ names     Each command in a sentence has only options that exist, and each scena
 quotes    Python code is that of its example.
 commands  Each `fencepost` command in a `sh` or `console` block ends with exit code 0, or as its comment says
           (`# exit code 1`). It prints the lines that follow it, in their order. `…` stands for any text.
-          `.ci/tries` runs those that the workflow in docs/ci.md has too.
+          `.ci/try-programs` runs those that the workflow in docs/ci.md has too.
 figures   A number in a sentence or a table is that of an output or a source file, if a comment of its page names it.
           figures.py has the form. All rows of the README's table agree with the lock report.
 report    The lock report equals that of `fencepost check --all`, in two rows that --sample chooses. One of them is in the README.
@@ -14,7 +14,7 @@ tokens    The table of the store's token equals new hunts and searches. Only --a
 
 The last three parts write their tables with --write. --row names single rows, and --all takes all. Other tests compare:
 
-.ci/own-lock                  the Rust code of the README and docs/rust.md, and its traces
+.ci/rust-guide                the Rust code of the README and docs/rust.md, and its traces
 cargo test                    scenario-keys.md, the models' results in releases.md, and the answers in docs/class.md
 tests/real/databases          the gate, the report and the cure in docs/fix.md
 examples/bring-your-own-lock  the doctest and the failing claim in its README

@@ -30,7 +30,7 @@ def first_missing(quoted, output):
 
 
 def problems(fencepost, prefix):
-    # tests/real/tries.py runs these, and expects exit code 0.
+    # tests/real/try_examples.py runs these, and expects exit code 0.
     of_workflow = re.findall(r"- run: (fencepost .*)", read("docs/ci.md"))
     ran = set()
     for page in (page for page in manual() if page.startswith(prefix)):

@@ -1,4 +1,4 @@
-//! `fencepost new --program`. `.ci/tries` runs such a program.
+//! `fencepost new --program`. `.ci/try-programs` runs such a program.
 
 use std::fs;
 

@@ -75,7 +75,8 @@ fn a_plan_file_finds_its_item_without_the_name() {
                 .args(["--plan", path(file), "--save-plan", path(&new)])
                 .args(["--", "env", "SAYS=1", "python3", "-SB", "variants.py", variant])
                 .current_dir(
-                    Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/real/known/programs"),
+                    Path::new(env!("CARGO_MANIFEST_DIR"))
+                        .join("../tests/real/known_results/programs"),
                 )
                 .output();
         json(&output.expect("starts"))["level"].take()

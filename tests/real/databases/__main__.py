@@ -448,7 +448,7 @@ parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.R
 parser.add_argument("cases", nargs="*", default=list(CASES))
 parser.add_argument("--fencepost", default=f"{REPOSITORY}/target/long/fencepost", metavar="FILE")
 parser.add_argument("--times", type=int, default=2, metavar="N", help="the runs of each replay")
-parser.add_argument("--levels", action="store_true", help="prints the level that each program must get, for tests/real/known")
+parser.add_argument("--levels", action="store_true", help="prints the level that each program must get, for tests/real/known_results")
 options = parser.parse_args()
 if options.levels:
     levels = {name: it.args[0] for name, it in CASES.items() if getattr(it, "func", None) in (expect, example)}

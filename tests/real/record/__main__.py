@@ -6,7 +6,7 @@
     python3 tests/real/record redis-py --run 'short hold' --row cut
     python3 tests/real/record --check                    runs no library, and checks the files
 
-The recorder refuses a recording that loses an entry of tests/real/known. Everything is on 127.0.0.1.
+The recorder refuses a recording that loses an entry of tests/real/known_results. Everything is on 127.0.0.1.
 """
 
 import argparse
@@ -19,7 +19,7 @@ from pathlib import Path
 
 sys.path[0] = str(Path(__file__).resolve().parents[1])
 
-from known import entries, history  # noqa: E402
+from known_results import entries, history  # noqa: E402
 from record import recordings, running  # noqa: E402
 from record.recordings import PARTS, REPOSITORY, name_of  # noqa: E402
 

@@ -1,11 +1,11 @@
 """Runs the list of known results of `fencepost try`: each failure that it has found, and each correct program that passes.
 
-    python3 tests/real/known                    the whole list, which takes hours
-    python3 tests/real/known pairs/ drivers/rq  the programs whose names begin so
-    python3 tests/real/known --part 2/8         the second of eight parts
-    python3 tests/real/known --sample TEXT      a few quick programs, which the text chooses
-    python3 tests/real/known --check            runs nothing, and compares the list with the tests and the recordings
-    python3 tests/real/known --write            adds their new results to the list
+    python3 tests/real/known_results                    the whole list, which takes hours
+    python3 tests/real/known_results pairs/ drivers/rq  the programs whose names begin so
+    python3 tests/real/known_results --part 2/8         the second of eight parts
+    python3 tests/real/known_results --sample TEXT      a few quick programs, which the text chooses
+    python3 tests/real/known_results --check            runs nothing, and compares the list with the tests and the recordings
+    python3 tests/real/known_results --write            adds their new results to the list
 
 A run leaves out the programs that have passed with the same fencepost and the same tests. `--again` repeats them.
 An entry leaves the list only through retired.toml. `.ci/with-programs` installs the libraries and servers that the programs need.
@@ -22,7 +22,7 @@ sys.path[0] = str(Path(__file__).resolve().parents[1])
 sys.path.append(str(Path(__file__).resolve().parents[2] / "manual"))
 
 from choice import drawn, read_part  # noqa: E402
-from known import entries, history, suites  # noqa: E402
+from known_results import entries, history, suites  # noqa: E402
 from record.recordings import REPOSITORY  # noqa: E402
 
 SAMPLE = 4
@@ -47,7 +47,7 @@ def compare(programs, write):
     if problems:
         problems.append(entries.ADVICE)
     if entries.LIST.read_text() != entries.text(known):
-        problems.append("The list lacks new results: run `python3 tests/real/known --write`.")
+        problems.append("The list lacks new results: run `python3 tests/real/known_results --write`.")
     print(*problems, f"known: {len(known)} entries of {len({key[0] for key in known})} programs", sep="\n")
     return bool(problems)
 

@@ -65,7 +65,7 @@ def marked_up(text):
 
 def markdown(comparisons, versions, command):
     """The recorded result."""
-    lines = ["# Anomalies in the flesh", "", *INTRODUCTION.strip().splitlines()]
+    lines = ["# Anomalies on real servers", "", *INTRODUCTION.strip().splitlines()]
     lines += ["", f"    {command}", "", f"Recorded with {versions}."]
     for comparison in comparisons:
         lines += ["", f"## {comparison.anomaly.name}", "", *comparison.anomaly.how.splitlines(), ""]
@@ -78,7 +78,7 @@ def markdown(comparisons, versions, command):
 
 
 def alone(comparison):
-    return f"python3 tests/real/flesh.py --only {comparison.anomaly.key}"
+    return f"python3 tests/real/anomalies.py --only {comparison.anomaly.key}"
 
 
 INTRODUCTION = """

@@ -8,10 +8,10 @@ from pathlib import Path
 from record.recordings import PARTS, name_of
 
 LIST = Path(__file__).with_name("list.tsv")
-HEAD = "# `python3 tests/real/known --write` writes this file.\nprogram\tresult\tknown\n"
+HEAD = "# `python3 tests/real/known_results --write` writes this file.\nprogram\tresult\tknown\n"
 FAILURES = ["overlaps", "gets-stuck", "loses-data"]
 GOALS = {"two_holders_ms": "two holders", "lost_data_ms": "lost data"}
-ADVICE = "Mend the search. If the old result was wrong, say why in tests/real/known/retired.toml."
+ADVICE = "Mend the search. If the old result was wrong, say why in tests/real/known_results/retired.toml."
 
 
 def read():

@@ -50,7 +50,7 @@ class Buyer:
     def __init__(self, name, order):
         self.name, self.notes, self.stood = name, [], []
         self.has_noted, self.has_ended = threading.Condition(), False
-        command = [sys.executable, "-m", "flesh.buyer"]
+        command = [sys.executable, "-m", "anomalies.buyer"]
         pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
         self.process = subprocess.Popen(command, cwd=HERE, **pipes)
         self.say(json.dumps({"name": name, **order}))

@@ -1,8 +1,8 @@
-"""Broken and cured programs under `fencepost try`, and the commands of docs/ci.md. `.ci/tries` installs what they need.
+"""Broken and cured programs under `fencepost try`, and the commands of docs/ci.md. `.ci/try-programs` installs what they need.
 
-    python3 tests/real/tries.py --times 10      each program ten times, several at once
-    python3 tests/real/tries.py --only curator  those with that in their name alone
-    python3 tests/real/tries.py --sample TEXT   the workflow and some others, which the text chooses
+    python3 tests/real/try_examples.py --times 10      each program ten times, several at once
+    python3 tests/real/try_examples.py --only curator  those with that in their name alone
+    python3 tests/real/try_examples.py --sample TEXT   the workflow and some others, which the text chooses
 
 Everything is on 127.0.0.1. The exit code is 0 if every run gave the expected level, in virtual and in real time.
 """

@@ -1,11 +1,11 @@
-"""Four anomalies of the corpus in the flesh: with real servers and real client processes, beside the simulated run.
+"""Four anomalies of the corpus with real servers and real client processes, beside the simulated run.
 
     pip install -r tests/real/requirements.txt
     cargo build -p fencepost
-    python3 tests/real/flesh.py                        the four tables; it takes a good minute
-    python3 tests/real/flesh.py --only redlock         one of them
-    python3 tests/real/flesh.py --out flesh.html       a page that shows both runs side by side
-    python3 tests/real/flesh.py --runs 3 --markdown tests/real/flesh.md
+    python3 tests/real/anomalies.py                        the four tables; it takes a good minute
+    python3 tests/real/anomalies.py --only redlock         one of them
+    python3 tests/real/anomalies.py --out anomalies.html   a page that shows both runs side by side
+    python3 tests/real/anomalies.py --runs 3 --markdown tests/real/anomalies.md
 
 Of the real servers it needs redis-server (Debian: redis-server), Java and ZooKeeper's jars (Debian: zookeeper).
 Everything is on 127.0.0.1. Nothing is scaled: a lease of ten seconds takes ten seconds. Exit codes: 0 each real run
@@ -20,13 +20,13 @@ import shutil
 import sys
 
 import versions
-from flesh.compare import compare
-from flesh.page import page
-from flesh.paused_holder import PAUSED_HOLDER
-from flesh.redlock import REDLOCK
-from flesh.sentinel import SENTINEL
-from flesh.words import alone, cells, columns, markdown, verdicts
-from flesh.zookeeper import ZOOKEEPER
+from anomalies.compare import compare
+from anomalies.page import page
+from anomalies.paused_holder import PAUSED_HOLDER
+from anomalies.redlock import REDLOCK
+from anomalies.sentinel import SENTINEL
+from anomalies.words import alone, cells, columns, markdown, verdicts
+from anomalies.zookeeper import ZOOKEEPER
 from fixtures import REPOSITORY, ensemble
 
 ANOMALIES = [PAUSED_HOLDER, SENTINEL, ZOOKEEPER, REDLOCK]
@@ -112,7 +112,7 @@ def main():
     if options.out:
         write(options.out, page(comparisons, recorded_with()))
     if options.markdown:
-        command = f"python3 tests/real/flesh.py --runs {options.runs}"
+        command = f"python3 tests/real/anomalies.py --runs {options.runs}"
         write(options.markdown, markdown(comparisons, recorded_with(), command))
     print("\nthe same order, and the same comes of it" if is_same else "\nnot the same")
     return 0 if is_same else 1

@@ -1,11 +1,11 @@
 """Draws small programs whose right answer follows from their design, and tallies the answers of `fencepost try`.
 
-    python3 tests/real/drawn FENCEPOST SEED 200            the first 200 programs of this seed
-    python3 tests/real/drawn FENCEPOST SEED 200 --fixes    also follows each printed fix, and runs the gate again
-    python3 tests/real/drawn FENCEPOST SEED --only 7 12    these programs
-    python3 tests/real/drawn FENCEPOST SEED --show 7       the report of one program
-    python3 tests/real/drawn FENCEPOST hard                a fixed list of programs that are easy to get wrong; `correct` is another list
-    python3 tests/real/drawn FENCEPOST --reports           compares one report for each flaw with reports.txt; --write renews it
+    python3 tests/real/random_programs FENCEPOST SEED 200            the first 200 programs of this seed
+    python3 tests/real/random_programs FENCEPOST SEED 200 --fixes    also follows each printed fix, and runs the gate again
+    python3 tests/real/random_programs FENCEPOST SEED --only 7 12    these programs
+    python3 tests/real/random_programs FENCEPOST SEED --show 7       the report of one program
+    python3 tests/real/random_programs FENCEPOST hard                a fixed list of programs that are easy to get wrong; `correct` is another list
+    python3 tests/real/random_programs FENCEPOST --reports           compares one report for each flaw with reports.txt; --write renews it
 
 It needs PostgreSQL and MariaDB, and no library. It fails on a false pass, a false alarm, a wrong level or mistake, and a fix that does not cure.
 In a fixed list, it also fails on a program that is not judged, and on a failure without a mistake.

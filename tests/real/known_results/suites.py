@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pairs
 import tomllib
-import tries
+import try_examples
 from record import recordings, running
 
 from . import entries
@@ -48,11 +48,11 @@ def of_drivers():
             yield Program(f"drivers/{lock}/{one['name']}", results, partial(run, lock, driver, one))
 
 
-def of_tries():
+def of_examples():
     def run(case, fencepost):
-        return [problem] if (problem := tries.carry_out(fencepost, "auto", *case)) else []
+        return [problem] if (problem := try_examples.carry_out(fencepost, "auto", *case)) else []
 
-    for case in tries.CASES:
+    for case in try_examples.CASES:
         code, level, *_ = case[2] or (0, None)
         if code in (0, 1):
             yield single(f"tries/{case[0]}", level if code else "passes", partial(run, case))
@@ -124,4 +124,4 @@ def of_programs():
 
 def everything():
     """The cheap suites come first."""
-    return [*of_programs(), *of_pairs(), *of_tries(), *of_databases(), *of_drivers()]
+    return [*of_programs(), *of_pairs(), *of_examples(), *of_databases(), *of_drivers()]

@@ -1,6 +1,6 @@
 """One buyer, a process of its own: takes the lock, reads the stock, writes one less, gives the lock back.
 
-    python3 -m flesh.buyer < ORDER
+    python3 -m anomalies.buyer < ORDER
 
 The first line of its input is an object that says what it is to do, the second one lets it begin. It writes what it
 does, one object a line, with the wall clock's nanoseconds. What its code takes between two requests is said to it.

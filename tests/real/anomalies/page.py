@@ -39,10 +39,10 @@ def page(comparisons, versions):
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="color-scheme" content="light dark">
-<title>Anomalies in the flesh</title>
+<title>Anomalies on real servers</title>
 <style>{STYLE}</style>
 <main>
-<h1>Anomalies in the flesh</h1>
+<h1>Anomalies on real servers</h1>
 {paragraphs}
 <p class="quiet">{html.escape(versions)}.</p>
 {sections}
