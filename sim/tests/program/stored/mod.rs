@@ -3,9 +3,14 @@
 //! `requests.py` has stored them from the programs in `examples/try`, with the options below.
 //! The tests need none of the libraries. Store a program again if its fault has to move.
 
-use super::stdout;
-use super::try_program::python_command;
+use std::fs;
+use std::net::TcpListener;
+use std::process::Command;
 
+use super::try_program::python_command;
+use super::{folder, path, stderr, stdout};
+
+const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/program/stored");
 const LOST: &str = "violated: two-holders, oversell, stale-write\n";
 
 #[track_caller]
@@ -13,7 +18,7 @@ fn report(name: &str, servers: &str, fault: &str, exit_code: i32) -> String {
     let options = format!("try --on {servers} --copies 2 --stock 3 --faults {fault} --repeat 1");
     let line = format!("{options} -- python3 -S requests.py send {name}");
     let mut command = python_command(&Vec::from_iter(line.split(' ')));
-    command.current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/program/stored"));
+    command.current_dir(FOLDER);
     let run = command.output().expect("starts");
     assert_eq!(run.status.code(), Some(exit_code), "{}", stdout(&run));
     stdout(&run).to_string()
@@ -55,4 +60,24 @@ fn redlock_loses_its_lease_on_all_servers() {
 #[test]
 fn curator_loses_its_session() {
     check("curator", "zookeeper", &["takes /lock/stock", "had lost its lock", LOST]);
+}
+
+#[test]
+fn the_recorder_stores_no_script_that_it_does_not_know() {
+    let name = folder("stored/unknown").join("run");
+    let program = "import os, socket\n\
+        link = socket.create_connection(('127.0.0.1', os.environ['REDIS_URL'].split(':')[2]))\n\
+        link.sendall(b'*3\\r\\n$4\\r\\nEVAL\\r\\n$18\\r\\nredis.call(\"time\")\\r\\n$1\\r\\n0\\r\\n')\n\
+        link.recv(1)";
+    let server = TcpListener::bind("127.0.0.1:0").expect("a port is free");
+    let run = Command::new("python3")
+        .args(["requests.py", "store", path(&name), "python3", "-c", program])
+        .env("REDIS_URL", format!("redis://{}", server.local_addr().expect("is bound")))
+        .env("FENCEPOST_COPY", "1")
+        .current_dir(FOLDER)
+        .output()
+        .expect("starts");
+    assert!(stderr(&run).contains("needs a script with the effect of"), "{run:?}");
+    let stored = fs::read_to_string(name.with_file_name("run-1.jsonl")).expect("is written");
+    assert!(stored.contains("opens") && !stored.contains("redis.call"), "{stored}");
 }
