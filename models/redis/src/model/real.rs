@@ -20,19 +20,29 @@ pub(crate) struct Redis {
 impl Redis {
     /// Starts a server without snapshots, with these arguments, on a port that is free.
     pub(crate) fn start(arguments: &[&str]) -> Self {
+        Self::start_with(arguments, &[])
+    }
+
+    /// Like [`Redis::start`], with these environment variables.
+    pub(crate) fn start_with(arguments: &[&str], variables: &[(&str, &str)]) -> Self {
         // The system chooses it.
         let listener = TcpListener::bind("127.0.0.1:0").expect("a port is free");
         let port = listener.local_addr().expect("has an address").port();
         drop(listener);
         let own = ["--port", &port.to_string(), "--bind", "127.0.0.1", "--save", ""];
-        Self::start_at(port, &[&own, arguments].concat(), |_| {})
+        Self::start_at(port, &[&own, arguments].concat(), variables, |_| {})
     }
 
     /// Starts a server whose arguments or files make it listen on a port. Its folder is made before, for what `prepare`
     /// puts there. Waits until the server listens.
     ///
     /// Nobody connects for that: each connection is a client that the server numbers, so the kernel is asked.
-    pub(crate) fn start_at(port: u16, arguments: &[&str], prepare: impl FnOnce(&Path)) -> Self {
+    pub(crate) fn start_at(
+        port: u16,
+        arguments: &[&str],
+        variables: &[(&str, &str)],
+        prepare: impl FnOnce(&Path),
+    ) -> Self {
         assert!(!is_listened_on(port), "port {port} is taken: by another run of these tests?");
         let folder = std::env::temp_dir().join(format!("fencepost-redis-{port}"));
         // What a run has left that was killed.
@@ -41,6 +51,7 @@ impl Redis {
         prepare(&folder);
         let process = Command::new("redis-server")
             .args(arguments)
+            .envs(variables.iter().copied())
             .current_dir(&folder)
             .stdout(Stdio::null())
             .spawn()

@@ -75,7 +75,7 @@ fn start(servers: Servers, persistence: Persistence, at: usize) -> Redis {
     if servers == Servers::Sentinel && at < 2 {
         arguments.insert(0, "redis.conf");
     }
-    Redis::start_at(Servers::port(at), &arguments, |folder| prepare(folder, servers, at))
+    Redis::start_at(Servers::port(at), &arguments, &[], |folder| prepare(folder, servers, at))
 }
 
 /// What a server finds when it starts.

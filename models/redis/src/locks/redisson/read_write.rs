@@ -19,6 +19,8 @@
 //!   that is still on its way to sleep misses the message, and sleeps for the rest of the lease. The
 //!   message of a reader is kept for such a thread.
 //!
+//! `scripts.rs` explains the receipt and the calls of `hsetnx`.
+//!
 //! Source: `RedissonReadLock`, `RedissonWriteLock`, `ReadLockTask.buildChunk`, `LockPubSub.onMessage`.
 
 use std::time::Duration;
@@ -39,76 +41,86 @@ use crate::process::Host;
 /// KEYS: the lock, the start of the names of the reader's keys. ARGV: the lease in milliseconds, the
 /// reader, the same thread as a writer. Source: `RedissonReadLock.tryLockInnerAsync`.
 pub(super) const LOCK_READ: &str = "\
-local mode = redis.call('hget', KEYS[1], 'mode')
-if mode == false then
-  redis.call('hset', KEYS[1], 'mode', 'read')
-  redis.call('hset', KEYS[1], ARGV[2], 1)
-  redis.call('set', KEYS[2] .. ':1', 1)
-  redis.call('pexpire', KEYS[2] .. ':1', ARGV[1])
-  redis.call('pexpire', KEYS[1], ARGV[1])
-  return nil
+local lock = KEYS[1]
+local own_entries = KEYS[2]
+local lease = ARGV[1]
+local holder = ARGV[2]
+local own_writer = ARGV[3]
+local life = redis.call('pttl', lock)
+local free = life == -2
+local exclusive = not free and redis.call('hget', lock, 'mode') == 'write'
+if exclusive and redis.call('hexists', lock, own_writer) == 0 then
+  return life
 end
-if mode == 'read' or (mode == 'write' and redis.call('hexists', KEYS[1], ARGV[3]) == 1) then
-  local entry = redis.call('hincrby', KEYS[1], ARGV[2], 1)
-  local key = KEYS[2] .. ':' .. entry
-  redis.call('set', key, 1)
-  redis.call('pexpire', key, ARGV[1])
-  local left = redis.call('pttl', KEYS[1])
-  redis.call('pexpire', KEYS[1], math.max(left, ARGV[1]))
-  return nil
-end
-return redis.call('pttl', KEYS[1])";
+local depth = free and 1 or tonumber(redis.call('hget', lock, holder) or 0) + 1
+redis.call('hset', lock, 'mode', exclusive and 'write' or 'read', holder, depth)
+redis.call('psetex', own_entries .. ':' .. depth, lease, 1)
+redis.call('pexpire', lock, math.max(life, lease))
+return nil";
 
 /// Leaves the read lock once: 1 when the lock is free now, 0 when others hold it, nothing when it is not
 /// this reader's.
 ///
 /// KEYS: the lock, the channel, the start of the names of the reader's keys, the start of those of all
-/// readers, the request's answer. ARGV: the message, the reader, the command that publishes, for how many
+/// readers, the receipt. ARGV: the message, the reader, the command that publishes, for how many
 /// milliseconds the answer is kept. Source: `RedissonReadLock.unlockInnerAsync`.
 pub(super) const UNLOCK_READ: &str = "\
-local answer = redis.call('get', KEYS[5])
-if answer ~= false then
-  return tonumber(answer)
+local lock = KEYS[1]
+local channel = KEYS[2]
+local own_entries = KEYS[3]
+local all_entries = KEYS[4]
+local receipt = KEYS[5]
+local message = ARGV[1]
+local holder = ARGV[2]
+local publish = ARGV[3]
+local keep = ARGV[4]
+local function entry_key(reader, level)
+  return all_entries .. ':' .. reader .. ':rwlock_timeout:' .. level
 end
-local mode = redis.call('hget', KEYS[1], 'mode')
-if mode == false then
-  redis.call(ARGV[3], KEYS[2], ARGV[1])
-  redis.call('set', KEYS[5], 1, 'px', ARGV[4])
+local recorded = redis.call('get', receipt)
+if recorded then
+  return tonumber(recorded)
+end
+local depth = tonumber(redis.call('hget', lock, holder) or 0)
+if depth == 0 then
+  if redis.call('exists', lock) == 0 then
+    redis.call(publish, channel, message)
+    redis.call('psetex', receipt, keep, 1)
+  end
   return nil
 end
-if redis.call('hexists', KEYS[1], ARGV[2]) == 0 then
-  return nil
-end
-local entries = redis.call('hincrby', KEYS[1], ARGV[2], -1)
-if entries == 0 then
-  redis.call('hdel', KEYS[1], ARGV[2])
-end
-redis.call('del', KEYS[3] .. ':' .. (entries + 1))
-if redis.call('hlen', KEYS[1]) > 1 then
-  local longest = -3
-  for _, field in ipairs(redis.call('hkeys', KEYS[1])) do
-    entries = tonumber(redis.call('hget', KEYS[1], field))
-    if type(entries) == 'number' then
-      for entry = entries, 1, -1 do
-        local key = KEYS[4] .. ':' .. field .. ':rwlock_timeout:' .. entry
-        longest = math.max(redis.call('pttl', key), longest)
-      end
+local fields = redis.call('hgetall', lock)
+local mode
+local longest = 0
+for i = 1, #fields, 2 do
+  local name, value = fields[i], fields[i + 1]
+  if name == 'mode' then
+    mode = value
+  else
+    local levels_left = name == holder and depth - 1 or tonumber(value)
+    for level = 1, levels_left do
+      longest = math.max(longest, redis.call('pttl', entry_key(name, level)))
     end
   end
-  if longest > 0 then
-    redis.call('pexpire', KEYS[1], longest)
-    redis.call('set', KEYS[5], 0, 'px', ARGV[4])
-    return 0
-  end
-  if mode == 'write' then
-    redis.call('set', KEYS[5], 0, 'px', ARGV[4])
-    return 0
-  end
 end
-redis.call('del', KEYS[1])
-redis.call(ARGV[3], KEYS[2], ARGV[1])
-redis.call('set', KEYS[5], 1, 'px', ARGV[4])
-return 1";
+redis.call('hsetnx', lock, holder, depth)
+redis.call('del', own_entries .. ':' .. depth)
+if longest == 0 and mode == 'read' then
+  redis.call('del', lock)
+  redis.call(publish, channel, message)
+  redis.call('psetex', receipt, keep, 1)
+  return 1
+end
+if depth > 1 then
+  redis.call('hset', lock, holder, depth - 1)
+else
+  redis.call('hdel', lock, holder)
+end
+if longest > 0 then
+  redis.call('pexpire', lock, longest)
+end
+redis.call('psetex', receipt, keep, 0)
+return 0";
 
 /// Gives a reader its whole lease again, if its field is there: {1}, or else {0}. Redisson's own does so for
 /// many locks and threads at once.
@@ -116,14 +128,21 @@ return 1";
 /// KEYS: the lock, the start of the names of all readers' keys. ARGV: the lease in milliseconds, the
 /// reader. Source: `ReadLockTask.buildChunk`.
 pub(super) const RENEW_READ: &str = "\
-local entries = redis.call('hget', KEYS[1], ARGV[2])
-if entries == false then
+local lock = KEYS[1]
+local all_entries = KEYS[2]
+local lease = ARGV[1]
+local holder = ARGV[2]
+local function entry_key(reader, level)
+  return all_entries .. ':' .. reader .. ':rwlock_timeout:' .. level
+end
+local depth = tonumber(redis.call('hget', lock, holder) or 0)
+if depth == 0 then
   return {0}
 end
-for entry = entries, 1, -1 do
-  redis.call('pexpire', KEYS[2] .. ':' .. ARGV[2] .. ':rwlock_timeout:' .. entry, ARGV[1])
+for level = 1, depth do
+  redis.call('pexpire', entry_key(holder, level), lease)
 end
-redis.call('pexpire', KEYS[1], ARGV[1])
+redis.call('pexpire', lock, lease)
 return {1}";
 
 /// Enters the write lock: nothing is answered. If others hold the lock, or if this client reads: for how
@@ -132,51 +151,64 @@ return {1}";
 /// KEYS: the lock. ARGV: the lease in milliseconds, the writer. Source:
 /// `RedissonWriteLock.tryLockInnerAsync`.
 pub(super) const LOCK_WRITE: &str = "\
-local mode = redis.call('hget', KEYS[1], 'mode')
-if mode == false then
-  redis.call('hset', KEYS[1], 'mode', 'write')
-  redis.call('hset', KEYS[1], ARGV[2], 1)
-  redis.call('pexpire', KEYS[1], ARGV[1])
-  return nil
+local lock = KEYS[1]
+local lease = ARGV[1]
+local holder = ARGV[2]
+local life = redis.call('pttl', lock)
+local free = life == -2
+local own = not free and redis.call('hexists', lock, holder) == 1
+if not (free or own) then
+  return life
 end
-if mode == 'write' and redis.call('hexists', KEYS[1], ARGV[2]) == 1 then
-  redis.call('hincrby', KEYS[1], ARGV[2], 1)
-  redis.call('pexpire', KEYS[1], redis.call('pttl', KEYS[1]) + ARGV[1])
-  return nil
+if free then
+  redis.call('hset', lock, 'mode', 'write', holder, 1)
+else
+  redis.call('hincrby', lock, holder, 1)
 end
-return redis.call('pttl', KEYS[1])";
+redis.call('pexpire', lock, math.max(life, 0) + lease)
+return nil";
 
 /// Leaves the write lock once: 1 when it is free now, 0 when the writer has to leave it once more, nothing
 /// when it is not this writer's. A writer that also reads goes on reading.
 ///
 /// KEYS and ARGV: those of `RLock`. Source: `RedissonWriteLock.unlockInnerAsync`.
 pub(super) const UNLOCK_WRITE: &str = "\
-local answer = redis.call('get', KEYS[3])
-if answer ~= false then
-  return tonumber(answer)
+local lock = KEYS[1]
+local channel = KEYS[2]
+local receipt = KEYS[3]
+local message = ARGV[1]
+local lease = ARGV[2]
+local holder = ARGV[3]
+local publish = ARGV[4]
+local keep = ARGV[5]
+local recorded = redis.call('get', receipt)
+if recorded then
+  return tonumber(recorded)
 end
-local mode = redis.call('hget', KEYS[1], 'mode')
-if mode == false then
-  redis.call(ARGV[4], KEYS[2], ARGV[1])
-  redis.call('set', KEYS[3], 1, 'px', ARGV[5])
+local depth = tonumber(redis.call('hget', lock, holder) or 0)
+if depth == 0 then
+  if redis.call('exists', lock) == 0 then
+    redis.call(publish, channel, message)
+    redis.call('psetex', receipt, keep, 1)
+  end
   return nil
 end
-if mode ~= 'write' or redis.call('hexists', KEYS[1], ARGV[3]) == 0 then
-  return nil
-end
-if redis.call('hincrby', KEYS[1], ARGV[3], -1) > 0 then
-  redis.call('pexpire', KEYS[1], ARGV[2])
-  redis.call('set', KEYS[3], 0, 'px', ARGV[5])
+if depth > 1 then
+  redis.call('hset', lock, holder, depth - 1)
+  redis.call('pexpire', lock, lease)
+  redis.call('psetex', receipt, keep, 0)
   return 0
 end
-redis.call('hdel', KEYS[1], ARGV[3])
-if redis.call('hlen', KEYS[1]) == 1 then
-  redis.call('del', KEYS[1])
-  redis.call(ARGV[4], KEYS[2], ARGV[1])
+local also_reads = redis.call('hlen', lock) > 2
+redis.call('hsetnx', lock, holder, depth)
+if also_reads then
+  redis.call('hdel', lock, holder)
+  redis.call('hset', lock, 'mode', 'read')
 else
-  redis.call('hset', KEYS[1], 'mode', 'read')
+  redis.call('del', lock)
+  redis.call(publish, channel, message)
 end
-redis.call('set', KEYS[3], 1, 'px', ARGV[5])
+redis.call('psetex', receipt, keep, 1)
 return 1";
 
 /// The message that a writer publishes when it unlocks. Source: `LockPubSub.READ_UNLOCK_MESSAGE`.

@@ -1,7 +1,11 @@
-//! Redisson's scripts.
+//! Scripts with the effect of Redisson's. The test `against_redis::libraries` compares them.
 //!
 //! The lock is a hash with one field: the holder, and the number of its entries. Keys and arguments
 //! are in Redisson's order.
+//!
+//! A Redis that is out of memory refuses a script only if its first write could take more memory.
+//! Redisson cannot unlock then. So the scripts that unlock call `hsetnx` before they delete, although
+//! it changes nothing.
 
 /// Enters a lock that is free or belongs to this holder, and returns nil. Otherwise it returns the
 /// milliseconds left.
@@ -9,88 +13,120 @@
 /// KEYS: the lock. ARGV: the lease in milliseconds, the holder. Source:
 /// `RedissonLock.tryLockInnerAsync`.
 pub(super) const LOCK: &str = "\
-local is_free = redis.call('exists', KEYS[1]) == 0
-if is_free or redis.call('hexists', KEYS[1], ARGV[2]) == 1 then
-  redis.call('hincrby', KEYS[1], ARGV[2], 1)
-  redis.call('pexpire', KEYS[1], ARGV[1])
-  return nil
+local lock = KEYS[1]
+local lease = ARGV[1]
+local holder = ARGV[2]
+local life = redis.call('pttl', lock)
+local free = life == -2
+local own = not free and redis.call('hexists', lock, holder) == 1
+if not (free or own) then
+  return life
 end
-return redis.call('pttl', KEYS[1])";
+redis.call('hincrby', lock, holder, 1)
+redis.call('pexpire', lock, lease)
+return nil";
 
 /// Like [`LOCK`], with a token that counts every entry. Returns {-1, token}, or else {milliseconds,
 /// -1}.
 ///
 /// KEYS: the lock, the counter. ARGV: as above. Source: `RedissonFencedLock.tryLockInnerAsync`.
 pub(super) const LOCK_FENCED: &str = "\
-local is_free = redis.call('exists', KEYS[1]) == 0
-if is_free or redis.call('hexists', KEYS[1], ARGV[2]) == 1 then
-  local token = redis.call('incr', KEYS[2])
-  redis.call('hincrby', KEYS[1], ARGV[2], 1)
-  redis.call('pexpire', KEYS[1], ARGV[1])
-  return {-1, token}
+local lock = KEYS[1]
+local counter = KEYS[2]
+local lease = ARGV[1]
+local holder = ARGV[2]
+local life = redis.call('pttl', lock)
+local free = life == -2
+local own = not free and redis.call('hexists', lock, holder) == 1
+if not (free or own) then
+  return {life, -1}
 end
-return {redis.call('pttl', KEYS[1]), -1}";
+local token = redis.call('incr', counter)
+redis.call('hincrby', lock, holder, 1)
+redis.call('pexpire', lock, lease)
+return {-1, token}";
 
 /// Leaves the lock once. Returns 1 if it is free now, 0 if the holder has more entries, and nil if
-/// it is not the holder. The script keeps its answer for a while under the request's key, so a
-/// repeated request does not unlock twice.
+/// it is not the holder. The script keeps its answer for a while under the request's key, the
+/// receipt. So a repeated request does not unlock twice.
 ///
-/// KEYS: the lock, the channel, the request's answer. ARGV: the message, the lease in milliseconds,
+/// KEYS: the lock, the channel, the receipt. ARGV: the message, the lease in milliseconds,
 /// the holder, the command that publishes, the milliseconds to keep the answer. Source:
 /// `RedissonLock.unlockInnerAsync`.
 pub(super) const UNLOCK: &str = "\
-local answer = redis.call('get', KEYS[3])
-if answer ~= false then
-  return tonumber(answer)
+local lock = KEYS[1]
+local channel = KEYS[2]
+local receipt = KEYS[3]
+local message = ARGV[1]
+local lease = ARGV[2]
+local holder = ARGV[3]
+local publish = ARGV[4]
+local keep = ARGV[5]
+local recorded = redis.call('get', receipt)
+if recorded then
+  return tonumber(recorded)
 end
-if redis.call('hexists', KEYS[1], ARGV[3]) == 0 then
+local depth = tonumber(redis.call('hget', lock, holder) or 0)
+if depth == 0 then
   return nil
 end
-if redis.call('hincrby', KEYS[1], ARGV[3], -1) > 0 then
-  redis.call('pexpire', KEYS[1], ARGV[2])
-  redis.call('set', KEYS[3], 0, 'px', ARGV[5])
+if depth > 1 then
+  redis.call('hset', lock, holder, depth - 1)
+  redis.call('pexpire', lock, lease)
+  redis.call('psetex', receipt, keep, 0)
   return 0
 end
-redis.call('del', KEYS[1])
-redis.call(ARGV[4], KEYS[2], ARGV[1])
-redis.call('set', KEYS[3], 1, 'px', ARGV[5])
+redis.call('hsetnx', lock, holder, depth)
+redis.call('del', lock)
+redis.call(publish, channel, message)
+redis.call('psetex', receipt, keep, 1)
 return 1";
 
 /// Like [`UNLOCK`] without a message, for a lock whose clients poll.
 ///
-/// KEYS: the lock, the request's answer. ARGV: the lease in milliseconds, the holder, the
+/// KEYS: the lock, the receipt. ARGV: the lease in milliseconds, the holder, the
 /// milliseconds to keep the answer. Source: `RedissonSpinLock.unlockInnerAsync`.
 pub(super) const UNLOCK_SPIN: &str = "\
-local answer = redis.call('get', KEYS[2])
-if answer ~= false then
-  return tonumber(answer)
+local lock = KEYS[1]
+local receipt = KEYS[2]
+local lease = ARGV[1]
+local holder = ARGV[2]
+local keep = ARGV[3]
+local recorded = redis.call('get', receipt)
+if recorded then
+  return tonumber(recorded)
 end
-if redis.call('hexists', KEYS[1], ARGV[2]) == 0 then
+local depth = tonumber(redis.call('hget', lock, holder) or 0)
+if depth == 0 then
   return nil
 end
-if redis.call('hincrby', KEYS[1], ARGV[2], -1) > 0 then
-  redis.call('pexpire', KEYS[1], ARGV[1])
-  redis.call('set', KEYS[2], 0, 'px', ARGV[3])
+if depth > 1 then
+  redis.call('hset', lock, holder, depth - 1)
+  redis.call('pexpire', lock, lease)
+  redis.call('psetex', receipt, keep, 0)
   return 0
 end
-redis.call('del', KEYS[1])
-redis.call('set', KEYS[2], 1, 'px', ARGV[3])
+redis.call('hsetnx', lock, holder, depth)
+redis.call('del', lock)
+redis.call('psetex', receipt, keep, 1)
 return 1";
 
-/// The beginning of each script of a fair lock: removes those from the head of the queue whose time is over
-/// by the clock of the client that asks.
-macro_rules! remove_stale {
+/// Sets `head` to the first waiter of a fair lock. Before that, it removes the waiters at the front whose
+/// deadline is over by the clock of the client that asks.
+macro_rules! head_of_queue {
     () => {
         "\
-while true do
-  local first = redis.call('lindex', KEYS[2], 0)
-  local timeout = first and redis.call('zscore', KEYS[3], first)
-  if not timeout or tonumber(timeout) > tonumber(ARGV[4]) then
-    break
+local function drop_lapsed_places()
+  for _, waiter in ipairs(redis.call('lrange', queue, 0, -1)) do
+    local deadline = redis.call('zscore', deadlines, waiter)
+    if not deadline or tonumber(deadline) > tonumber(now) then
+      return waiter
+    end
+    redis.call('lpop', queue)
+    redis.call('zrem', deadlines, waiter)
   end
-  redis.call('zrem', KEYS[3], first)
-  redis.call('lpop', KEYS[2])
 end
+local head = drop_lapsed_places()
 "
     };
 }
@@ -99,92 +135,114 @@ end
 /// nothing is answered. Otherwise the thread gets a place at the end of the queue, unless it has one. It is
 /// told how long the lock is taken yet, or with its place, how long the thread before it keeps its own.
 ///
-/// KEYS: the lock, the queue, the time-outs. ARGV: the lease in milliseconds, the holder, for how many
+/// A free lock can be taken on a Redis that is out of memory, because `lrem` is the first write.
+///
+/// KEYS: the lock, the queue, the deadlines. ARGV: the lease in milliseconds, the holder, for how many
 /// milliseconds a place lasts, the client's time. Source: `RedissonFairLock.tryLockInnerAsync`.
 pub(super) const LOCK_FAIR: &str = concat!(
-    remove_stale!(),
     "\
-local is_free = redis.call('exists', KEYS[1]) == 0
-if is_free and (redis.call('exists', KEYS[2]) == 0 or redis.call('lindex', KEYS[2], 0) == ARGV[2]) then
-  redis.call('lpop', KEYS[2])
-  redis.call('zrem', KEYS[3], ARGV[2])
-  local waiting = redis.call('zrange', KEYS[3], 0, -1)
-  for place = 1, #waiting do
-    redis.call('zincrby', KEYS[3], -tonumber(ARGV[3]), waiting[place])
+local lock = KEYS[1]
+local queue = KEYS[2]
+local deadlines = KEYS[3]
+local lease = ARGV[1]
+local holder = ARGV[2]
+local patience = ARGV[3]
+local now = ARGV[4]
+",
+    head_of_queue!(),
+    "\
+local life = redis.call('pttl', lock)
+local free = life == -2
+local own = not free and redis.call('hexists', lock, holder) == 1
+local has_turn = free and (not head or head == holder)
+if not (own or has_turn) then
+  if redis.call('zscore', deadlines, holder) then
+    return math.max(life, 0)
   end
-  redis.call('hset', KEYS[1], ARGV[2], 1)
-  redis.call('pexpire', KEYS[1], ARGV[1])
-  return nil
+  local tail = head and redis.call('lindex', queue, -1)
+  local tail_deadline = tail and redis.call('zscore', deadlines, tail)
+  local wait = tail_deadline and tail_deadline - now or life
+  redis.call('rpush', queue, holder)
+  redis.call('zadd', deadlines, now + wait + patience, holder)
+  return wait
 end
-if redis.call('hexists', KEYS[1], ARGV[2]) == 1 then
-  redis.call('hincrby', KEYS[1], ARGV[2], 1)
-  redis.call('pexpire', KEYS[1], ARGV[1])
-  return nil
+if has_turn then
+  redis.call('lrem', queue, 1, holder)
+  for _, waiter in ipairs(redis.call('zrange', deadlines, 0, -1)) do
+    if waiter == holder then
+      redis.call('zrem', deadlines, waiter)
+    else
+      redis.call('zincrby', deadlines, -patience, waiter)
+    end
+  end
 end
-if redis.call('zscore', KEYS[3], ARGV[2]) then
-  return math.max(0, redis.call('pttl', KEYS[1]))
-end
-local last = redis.call('lindex', KEYS[2], -1)
-local timeout = last and last ~= ARGV[2] and redis.call('zscore', KEYS[3], last)
-local left
-if timeout then
-  left = tonumber(timeout) - tonumber(ARGV[4])
-else
-  left = redis.call('pttl', KEYS[1])
-end
-if redis.call('zadd', KEYS[3], left + tonumber(ARGV[3]) + tonumber(ARGV[4]), ARGV[2]) == 1 then
-  redis.call('rpush', KEYS[2], ARGV[2])
-end
-return left"
+redis.call('hincrby', lock, holder, 1)
+redis.call('pexpire', lock, lease)
+return nil"
 );
 
 /// Removes a thread from the queue of a fair lock. Those behind it keep their places for less long.
 ///
-/// KEYS: the queue, the time-outs. ARGV: the thread, for how many milliseconds its place was to last.
+/// KEYS: the queue, the deadlines. ARGV: the thread, for how many milliseconds its place was to last.
 /// Source: `RedissonFairLock.acquireFailedAsync`.
 pub(super) const LEAVE_QUEUE: &str = "\
-local queue = redis.call('lrange', KEYS[1], 0, -1)
-local place = 1
-while place <= #queue and queue[place] ~= ARGV[1] do
-  place = place + 1
+local queue = KEYS[1]
+local deadlines = KEYS[2]
+local waiter = ARGV[1]
+local patience = ARGV[2]
+local place = redis.call('lpos', queue, waiter)
+if place then
+  for _, follower in ipairs(redis.call('lrange', queue, place + 1, -1)) do
+    redis.call('zincrby', deadlines, -patience, follower)
+  end
+  redis.call('lrem', queue, 0, waiter)
 end
-for behind = place + 1, #queue do
-  redis.call('zincrby', KEYS[2], -tonumber(ARGV[2]), queue[behind])
-end
-redis.call('zrem', KEYS[2], ARGV[1])
-redis.call('lrem', KEYS[1], 0, ARGV[1])";
+redis.call('zrem', deadlines, waiter)
+return nil";
 
 /// Leaves a fair lock once, as with an `RLock`, but wakes only the first thread of the queue. A lock that is
 /// free counts as left.
 ///
-/// KEYS: the lock, the queue, the time-outs, the channel, the request's answer. ARGV: the message, the lease
+/// KEYS: the lock, the queue, the deadlines, the channel, the receipt. ARGV: the message, the lease
 /// in milliseconds, the holder, the client's time, the command that publishes, for how many milliseconds the
 /// answer is kept. Source: `RedissonFairLock.unlockInnerAsync`.
 pub(super) const UNLOCK_FAIR: &str = concat!(
     "\
-local answer = redis.call('get', KEYS[5])
-if answer ~= false then
-  return tonumber(answer)
+local lock = KEYS[1]
+local queue = KEYS[2]
+local deadlines = KEYS[3]
+local channel_prefix = KEYS[4]
+local receipt = KEYS[5]
+local message = ARGV[1]
+local lease = ARGV[2]
+local holder = ARGV[3]
+local now = ARGV[4]
+local publish = ARGV[5]
+local keep = ARGV[6]
+local recorded = redis.call('get', receipt)
+if recorded then
+  return tonumber(recorded)
 end
 ",
-    remove_stale!(),
+    head_of_queue!(),
     "\
-if redis.call('exists', KEYS[1]) == 1 then
-  if redis.call('hexists', KEYS[1], ARGV[3]) == 0 then
-    return nil
-  end
-  if redis.call('hincrby', KEYS[1], ARGV[3], -1) > 0 then
-    redis.call('pexpire', KEYS[1], ARGV[2])
-    redis.call('set', KEYS[5], 0, 'px', ARGV[6])
-    return 0
-  end
-  redis.call('del', KEYS[1])
+local depth = tonumber(redis.call('hget', lock, holder) or 0)
+if depth > 1 then
+  redis.call('hset', lock, holder, depth - 1)
+  redis.call('pexpire', lock, lease)
+  redis.call('psetex', receipt, keep, 0)
+  return 0
 end
-redis.call('set', KEYS[5], 1, 'px', ARGV[6])
-local next = redis.call('lindex', KEYS[2], 0)
-if next then
-  redis.call(ARGV[5], KEYS[4] .. ':' .. next, ARGV[1])
+if depth == 1 then
+  redis.call('hsetnx', lock, holder, depth)
+  redis.call('del', lock)
+elseif redis.call('exists', lock) == 1 then
+  return nil
 end
+if head then
+  redis.call(publish, channel_prefix .. ':' .. head, message)
+end
+redis.call('psetex', receipt, keep, 1)
 return 1"
 );
 

@@ -326,6 +326,23 @@ mod tests {
     use super::*;
 
     #[test]
+    fn help_has_one_line_for_each_subcommand() {
+        for name in ["memory", "object", "script"] {
+            let wall = crate::time::Wall::default();
+            let reply = Engine::default().execute(&[name.into(), "help".into()], wall);
+            let Reply::Array(lines) = reply else { panic!("{reply:?}") };
+            let subcommands = row(COMMANDS, name.as_bytes()).expect("is a command").subcommands;
+            assert_eq!(lines.len(), 1 + subcommands.len(), "{name}");
+            for (line, subcommand) in lines[1..].iter().zip(subcommands) {
+                let word = subcommand.full_name[name.len() + 1..].to_uppercase();
+                let is_named =
+                    matches!(line, Reply::Status(text) if text.starts_with(word.as_bytes()));
+                assert!(is_named, "{word}: {line:?}");
+            }
+        }
+    }
+
+    #[test]
     fn the_table_is_in_order_so_that_it_can_be_searched() {
         let in_order = |table: &[Command]| table.is_sorted_by(|one, next| one.key < next.key);
         assert!(in_order(COMMANDS));

@@ -121,24 +121,13 @@ pub(super) fn kill(_: &mut Engine, _: &[Bytes]) -> Reply {
 
 /// `SCRIPT HELP`
 pub(super) fn help(_: &mut Engine, _: &[Bytes]) -> Reply {
-    const LINES: [&str; 17] = [
-        "SCRIPT <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
-        "DEBUG (YES|SYNC|NO)",
-        "    Set the debug mode for subsequent scripts executed.",
-        "EXISTS <sha1> [<sha1> ...]",
-        "    Return information about the existence of the scripts in the script cache.",
-        "FLUSH [ASYNC|SYNC]",
-        "    Flush the Lua scripts cache. Very dangerous on replicas.",
-        "    When called without the optional mode argument, the behavior is determined by the",
-        "    lazyfree-lazy-user-flush configuration directive. Valid modes are:",
-        "    * ASYNC: Asynchronously flush the scripts cache.",
-        "    * SYNC: Synchronously flush the scripts cache.",
-        "KILL",
-        "    Kill the currently executing Lua script.",
-        "LOAD <script>",
-        "    Load a script into the scripts cache without executing it.",
-        "HELP",
-        "    Prints this help.",
+    const LINES: [&str; 6] = [
+        "SCRIPT <subcommand> in fencepost's model:",
+        "EXISTS sha1 ... - 1 for each script that this server knows, 0 for each other",
+        "FLUSH [ASYNC|SYNC] - forgets all scripts, at once in both modes",
+        "HELP - this list",
+        "KILL - always fails, since a simulated script takes no time",
+        "LOAD script - keeps a script for EVALSHA, and replies with its SHA-1",
     ];
     Reply::Array(LINES.into_iter().map(Reply::status).collect())
 }

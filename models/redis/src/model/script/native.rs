@@ -119,7 +119,7 @@ struct Run<'a> {
     data: &'a mut Data,
     keys: &'a [Bytes],
     arguments: &'a [Bytes],
-    locals: SmallVec<[Value<'a>; 6]>,
+    locals: SmallVec<[Value<'a>; 12]>,
     replies: SmallVec<[Reply; 6]>,
 }
 

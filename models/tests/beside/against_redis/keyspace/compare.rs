@@ -1,5 +1,7 @@
 //! The same command to both, and what must be the same then.
 
+use std::collections::BTreeSet;
+
 use bytes::Bytes;
 use fencepost_models::redis::engine::{Change, Engine};
 use fencepost_models::redis::resp::Reply;
@@ -115,7 +117,7 @@ impl Pair {
     }
 
     /// True where two replies need not be the same: they hang on the clock, on chance, or on the seed
-    /// of a hash table.
+    /// of a hash table. The model also has its own words for `HELP`.
     fn may_differ(&mut self, command: &[Bytes], ours: &Reply, real: &Reply) -> bool {
         let name = command[0].to_ascii_uppercase();
         match (&name[..], ours, real) {
@@ -128,6 +130,7 @@ impl Pair {
                 command[1].eq_ignore_ascii_case(b"idletime")
                     && (ours.abs_diff(*real) <= 1 || self.is_shared(&command[2]))
             }
+            (b"OBJECT", Reply::Array(ours), Reply::Array(real)) => topics(ours) == topics(real),
             (b"RANDOMKEY" | b"HRANDFIELD", Reply::Bulk(_), Reply::Bulk(_)) => true,
             (b"HRANDFIELD", Reply::Array(ours), Reply::Array(real)) => ours.len() == real.len(),
             (b"KEYS", ..) => sorted(ours) == sorted(real),
@@ -209,6 +212,15 @@ fn sorted(reply: &Reply) -> Vec<Bytes> {
     let mut leaves = leaves(reply);
     leaves.sort();
     leaves
+}
+
+/// The command and the subcommands that a `HELP` text explains.
+fn topics(lines: &[Reply]) -> BTreeSet<&[u8]> {
+    let first_words = lines.iter().filter_map(|line| match line {
+        Reply::Status(text) => text.split(|byte| *byte == b' ').next(),
+        _ => None,
+    });
+    first_words.filter(|word| !word.is_empty()).collect()
 }
 
 /// True when a command walks through a part of the keys alone.

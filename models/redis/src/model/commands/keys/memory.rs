@@ -37,21 +37,10 @@ pub(crate) fn memory_usage(data: &mut Data, arguments: &[Bytes]) -> Reply {
 
 /// `MEMORY HELP`
 pub(crate) fn memory_help(_: &mut Data, _: &[Bytes]) -> Reply {
-    const LINES: [&str; 14] = [
-        "MEMORY <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
-        "DOCTOR",
-        "    Return memory problems reports.",
-        "MALLOC-STATS",
-        "    Return internal statistics report from the memory allocator.",
-        "PURGE",
-        "    Attempt to purge dirty pages for reclamation by the allocator.",
-        "STATS",
-        "    Return information about the memory usage of the server.",
-        "USAGE <key> [SAMPLES <count>]",
-        "    Return memory in bytes used by <key> and its value. Nested values are",
-        "    sampled up to <count> times (default: 5, 0 means sample all).",
-        "HELP",
-        "    Prints this help.",
+    const LINES: [&str; 3] = [
+        "MEMORY <subcommand> in fencepost's model:",
+        "HELP - this list",
+        "USAGE key [SAMPLES count] - how many bytes the key would take in Redis",
     ];
     Reply::Array(LINES.into_iter().map(Reply::status).collect())
 }

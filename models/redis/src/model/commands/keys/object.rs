@@ -76,21 +76,13 @@ pub(crate) fn freq(data: &mut Data, arguments: &[Bytes]) -> Reply {
 
 /// `OBJECT HELP`
 pub(crate) fn help(_: &mut Data, _: &[Bytes]) -> Reply {
-    const LINES: [&str; 13] = [
-        "OBJECT <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
-        "ENCODING <key>",
-        "    Return the kind of internal representation used in order to store the value",
-        "    associated with a <key>.",
-        "FREQ <key>",
-        "    Return the access frequency index of the <key>. The returned integer is",
-        "    proportional to the logarithm of the recent access frequency of the key.",
-        "IDLETIME <key>",
-        "    Return the idle time of the <key>, that is the approximated number of",
-        "    seconds elapsed since the last access to the key.",
-        "REFCOUNT <key>",
-        "    Return the number of references of the value associated with the specified",
-        "    <key>.",
+    const LINES: [&str; 6] = [
+        "OBJECT <subcommand> in fencepost's model:",
+        "ENCODING key - how Redis would store the value, such as int or listpack",
+        "FREQ key - the counter by which an LFU policy evicts",
+        "HELP - this list",
+        "IDLETIME key - for how many seconds no client has used the key",
+        "REFCOUNT key - 1, unless the value is a small number that keys share",
     ];
-    let end = ["HELP", "    Prints this help."];
-    Reply::Array(LINES.into_iter().chain(end).map(Reply::status).collect())
+    Reply::Array(LINES.into_iter().map(Reply::status).collect())
 }
