@@ -1,28 +1,38 @@
 //! The owners of slots. Each master claims its slots in every message, and the claim with the
 //! greater epoch wins.
 
+use super::node::Node;
 use super::turn::shown;
 use super::{Body, BusMessage, Cluster, NodeName, Order, SlotSet, Turn};
 
 impl Cluster {
     /// Handles the slots in a node's ping.
     pub(super) fn hear_slots(&mut self, sender: NodeName, message: &BusMessage, turn: Turn<'_>) {
-        let Some(node) = self.node(sender) else { return };
-        let is_master = node.is_master();
-        let claimer = if is_master { Some(sender) } else { node.master };
-        let known = claimer.and_then(|name| self.node(name));
-        // Most of the time nothing is new.
-        if known.is_some_and(|node| node.slots != message.slots) {
-            if is_master {
+        let is_news = self.slots_of_shard(sender).is_some_and(|known| *known != message.slots);
+        if is_news {
+            if self.is_known_master(sender) {
                 self.hear_claim(sender, message.config_epoch, &message.slots, turn);
             }
             self.correct_claim(sender, message, turn);
         }
-        let is_master = self.node(sender).is_some_and(|node| node.is_master());
-        if is_master && self.myself.is_master() && message.config_epoch == self.myself.config_epoch
-        {
+        // This comes last, because the claim may have made this node a replica.
+        let epochs_collide = message.config_epoch == self.myself.config_epoch
+            && self.myself.is_master()
+            && self.is_known_master(sender);
+        if epochs_collide {
             self.resolve_collision(sender);
         }
+    }
+
+    fn is_known_master(&self, name: NodeName) -> bool {
+        self.node(name).is_some_and(Node::is_master)
+    }
+
+    /// The slots that a node should announce. A replica announces those of its master.
+    fn slots_of_shard(&self, member: NodeName) -> Option<&SlotSet> {
+        let node = self.node(member)?;
+        let master = if node.is_master() { node } else { self.node(node.master?)? };
+        Some(&master.slots)
     }
 
     /// Handles a master's claim. It gets the slots that are unclaimed or have a smaller epoch. A
@@ -143,6 +153,13 @@ impl Cluster {
         }
     }
 
+    /// Takes all slots from a node, and returns them.
+    pub(super) fn take_all_slots(&mut self, owner: NodeName) -> SlotSet {
+        let slots = self.node(owner).map_or(SlotSet::EMPTY, |node| node.slots.clone());
+        self.take_slots(owner, &slots);
+        slots
+    }
+
     /// Gives a node slots that have no owner. Source: `cluster.c`, `clusterAddSlot`.
     pub(super) fn give_slots(&mut self, owner: NodeName, slots: &SlotSet) {
         let is_with_replicas = self.nodes().any(|node| node.is_replica() && node.master.is_some());
@@ -167,7 +184,7 @@ impl Cluster {
 
     /// The node that serves a slot. Source: `cluster.c`, `server.cluster->slots`.
     #[inline]
-    pub(super) fn owner(&self, slot: u16) -> Option<&super::node::Node> {
+    pub(super) fn owner(&self, slot: u16) -> Option<&Node> {
         self.nodes().find(|node| node.slots.contains(slot))
     }
 

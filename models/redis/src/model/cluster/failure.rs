@@ -31,19 +31,19 @@ impl Cluster {
     ///
     /// Source: `cluster.c`, `markNodeAsFailingIfNeeded`.
     pub(super) fn mark_failed_if_agreed(&mut self, about: NodeName, turn: Turn<'_>) {
-        let Some(node) = self.others.get(about) else { return };
-        if !node.flags.any_of(Flags::PFAIL) || node.has_failed() {
-            return;
+        let is_undecided =
+            self.others.get(about).is_some_and(|node| node.is_suspected() && !node.has_failed());
+        if is_undecided && self.count_witnesses(about, turn.now_ms) >= self.majority() {
+            self.set_failed(about, turn);
+            self.broadcast(self.compose(Body::Fail { about }, turn));
         }
-        let own = usize::from(self.myself.is_master());
-        let since_ms = self.reports_count_since(turn.now_ms);
-        let reports = self.others.hear(about, |heard| heard.count_reports(since_ms)).unwrap_or(0);
-        if reports + own < self.majority() {
-            return;
-        }
-        self.set_failed(about, turn);
-        let message = self.compose(Body::Fail { about }, turn);
-        self.broadcast(message);
+    }
+
+    /// Counts the masters that do not reach a suspected node, and discards old reports.
+    fn count_witnesses(&mut self, about: NodeName, now_ms: i64) -> usize {
+        let since_ms = self.reports_count_since(now_ms);
+        let reports = self.others.hear(about, |heard| heard.count_reports(since_ms));
+        reports.unwrap_or(0) + usize::from(self.myself.is_master())
     }
 
     /// A node is known to have failed from now on.

@@ -1,21 +1,12 @@
 //! The facts about third nodes that each ping and pong carries.
 
 use super::node::Node;
-use super::others::Others;
 use super::{Body, BusMessage, Cluster, Flags, Gossip, GossipEntry, NodeName, Turn};
 use crate::machine::ConnectionId;
-use crate::random::Random;
-
-/// How many entries a ping has at least, where there are so many nodes; a tenth of the nodes when
-/// that is more. Source: `cluster.c`, `clusterSendPing`.
-const ENTRIES_MIN: usize = 3;
 
 /// How many milliseconds the clock of a sender of gossip may be ahead of this node's. Source:
 /// `cluster.c`, `clusterProcessGossipSection`.
 const AHEAD_MAX_MS: i64 = 500;
-
-/// About as many loads from memory as a processor has under way at once.
-const TRIES_AT_ONCE: usize = 12;
 
 /// Which of the three messages with gossip: [`Body::Ping`], [`Body::Pong`] or [`Body::Meet`].
 pub(super) type Kind = fn(Gossip) -> Body;
@@ -60,64 +51,6 @@ impl Cluster {
         for name in names {
             self.send_ping(name, Body::Pong, turn);
         }
-    }
-
-    /// Returns gossip about a few random nodes and about all unreachable ones, so that reports of
-    /// failures spread fast.
-    ///
-    /// Source: `cluster.c`, `clusterSendPing`.
-    fn gossip(&mut self) -> Gossip {
-        let known = self.others.len() + 1;
-        // All but this node and the one that is told.
-        let mut fresh = known.saturating_sub(2);
-        let wanted = (known / 10).max(ENTRIES_MIN).min(fresh);
-        let gossip = &mut self.spare_gossip;
-        gossip.clear();
-        let mut tries = wanted * 3;
-        loop {
-            // Redis tries one node at a time. So many tries are certain, and their nodes can be loaded together.
-            let mut places = [0; TRIES_AT_ONCE];
-            let places =
-                &mut places[..(wanted - gossip.len()).min(fresh).min(tries).min(TRIES_AT_ONCE)];
-            if places.is_empty() {
-                break;
-            }
-            tries -= places.len();
-            places.fill_with(|| any_place(&mut self.random, &self.others));
-            places.iter().for_each(|place| self.others.preload_at(*place));
-            let nodes = places.iter().filter_map(|place| self.others.at(*place));
-            for node in nodes.filter(|node| !node.flags.any_of(Flags::PFAIL)) {
-                let is_unknown = node.flags.any_of(Flags::HANDSHAKE.with(Flags::NOADDR));
-                if is_unknown || !self.others.is_linked(node) && node.slots.is_empty() {
-                    fresh -= 1;
-                } else if gossip.iter().all(|entry: &GossipEntry| entry.name != node.name) {
-                    gossip.push(entry(node));
-                    fresh -= 1;
-                }
-            }
-        }
-        if self.pfail_nodes > 0 {
-            let unknown = Flags::HANDSHAKE.with(Flags::NOADDR);
-            let unreached = self
-                .others
-                .iter()
-                .filter(|node| node.flags.any_of(Flags::PFAIL) && !node.flags.any_of(unknown));
-            gossip.extend(unreached.take(self.pfail_nodes).map(entry));
-        }
-        // `SmallVec` would collect into room for the next power of two.
-        if gossip.len() > Gossip::new().inline_size() {
-            Gossip::from_vec(gossip.clone())
-        } else {
-            gossip.iter().cloned().collect()
-        }
-    }
-
-    /// Any node, each equally likely; none when chance picks this one. Source: `dict.c`,
-    /// `dictGetRandomKey`, over a table that has this node too.
-    #[inline(always)]
-    pub(super) fn any_node(&mut self) -> Option<&Node> {
-        let place = any_place(&mut self.random, &self.others);
-        self.others.at(place)
     }
 
     /// Loads the nodes that a message names into the processor's cache.
@@ -210,19 +143,5 @@ impl Cluster {
         if entry.address.is_some() && !self.is_forgotten(entry.name, now_ms) {
             self.add_node(Node::new(entry.name, entry.address, entry.flags, now_ms));
         }
-    }
-}
-
-#[inline(always)]
-fn any_place(random: &mut Random, others: &Others) -> usize {
-    random.below(others.len() as u64 + 1) as usize
-}
-
-fn entry(node: &Node) -> GossipEntry {
-    GossipEntry {
-        name: node.name,
-        address: node.address,
-        flags: node.flags,
-        pong_received_s: u32::try_from(node.heard.pong_received_ms / 1000).unwrap_or_default(),
     }
 }

@@ -33,22 +33,27 @@ impl Cluster {
     ///
     /// Source: `cluster.c`, `clusterLinkConnectHandler`.
     pub(crate) fn connected(&mut self, connection: ConnectionId, turn: Turn<'_>) {
-        let Some(Line::To(name)) = self.lines.get(&connection).copied() else { return };
-        let Some(node) = self.others.get_mut(name) else { return };
-        let Some(link) = &mut node.link else { return };
+        let Some(&Line::To(name)) = self.lines.get(&connection) else { return };
+        let Some(link) = self.others.get_mut(name).and_then(|node| node.link.as_mut()) else {
+            return;
+        };
         if let LinkState::Opening(waiting) = std::mem::replace(&mut link.state, LinkState::Open) {
-            for message in waiting {
-                self.out.push(Out::Send { connection, message: Message::ClusterBus(message) });
-            }
+            let messages = waiting.into_iter().map(Message::ClusterBus);
+            self.out.extend(messages.map(|message| Out::Send { connection, message }));
         }
-        let (is_new, ping_sent_ms) = (node.flags.any_of(Flags::MEET), node.heard.ping_sent_ms);
-        self.send_ping(name, if is_new { Body::Meet } else { Body::Ping }, turn);
+        self.greet(name, turn);
+    }
+
+    /// Sends the first ping of a connection, or the meet that an operator has asked for.
+    fn greet(&mut self, name: NodeName, turn: Turn<'_>) {
+        let Some(node) = self.others.get(name) else { return };
+        let unanswered_since_ms = node.heard.owes_pong().then_some(node.heard.ping_sent_ms);
+        let kind = if node.flags.any_of(Flags::MEET) { Body::Meet } else { Body::Ping };
+        self.send_ping(name, kind, turn);
         if let Some(node) = self.others.get_mut(name) {
-            // A ping that went out on the last connection still waits for its pong.
-            if ping_sent_ms != 0 {
-                node.heard.ping_sent_ms = ping_sent_ms;
-            }
             node.flags.clear(Flags::MEET);
+            // A new connection gives a silent node no more time.
+            node.heard.ping_sent_ms = unanswered_since_ms.unwrap_or(node.heard.ping_sent_ms);
         }
     }
 

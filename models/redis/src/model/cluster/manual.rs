@@ -11,10 +11,19 @@ use super::{Body, BusMessage, Cluster, NodeName, Order, Turn};
 use crate::machine::ConnectionId;
 
 /// How long it may take. Source: `cluster.h`, `CLUSTER_MF_TIMEOUT`.
-pub(super) const TIMEOUT_MS: i64 = 5_000;
+const TIMEOUT_MS: i64 = 5_000;
 
 /// The master pauses for this many timeouts. Source: `cluster.h`, `CLUSTER_MF_PAUSE_MULT`.
 const PAUSE_TIMEOUTS: i64 = 2;
+
+/// The option of `CLUSTER FAILOVER`.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Mode {
+    /// No option: the master pauses until the replica has caught up.
+    Coordinated,
+    Force,
+    Takeover,
+}
 
 /// A manual failover, on the side of the replica and of the master.
 #[derive(Debug, Default)]
@@ -33,6 +42,11 @@ impl Manual {
     pub(super) const fn is_under_way(&self) -> bool {
         self.until_ms.is_some()
     }
+
+    /// The replica may stand for election, even if its master works.
+    pub(super) const fn calls_for_election(&self) -> bool {
+        self.is_under_way() && self.can_start
+    }
 }
 
 impl Cluster {
@@ -50,6 +64,33 @@ impl Cluster {
         self.manual = Manual::default();
     }
 
+    /// A new manual failover replaces an earlier one.
+    fn begin_manual(&mut self, now_ms: i64) {
+        self.reset_manual();
+        self.manual.until_ms = Some(now_ms + TIMEOUT_MS);
+    }
+
+    /// An operator has told this replica to replace its master.
+    pub(super) fn replace_by_hand(&mut self, master: NodeName, mode: Mode, turn: Turn<'_>) {
+        self.begin_manual(turn.now_ms);
+        self.note("manual-failover", format!("to replace {}", self.shown(master)));
+        match mode {
+            Mode::Coordinated => {
+                self.send(master, self.compose(Body::ManualFailoverStart, turn).into());
+            }
+            Mode::Force => self.allow_election(),
+            Mode::Takeover => {
+                self.bump_epoch();
+                self.replace_master(turn);
+            }
+        }
+    }
+
+    const fn allow_election(&mut self) {
+        self.manual.can_start = true;
+        self.forget_election();
+    }
+
     /// A replica asks this master to pause. Source: `cluster.c`, `clusterProcessPacket`, `MFSTART`.
     pub(super) fn pause_for(
         &mut self,
@@ -57,29 +98,24 @@ impl Cluster {
         connection: ConnectionId,
         turn: Turn<'_>,
     ) {
-        let is_mine = self.node(replica).is_some_and(|node| node.master == Some(self.myself.name));
-        if !is_mine {
+        let is_my_replica =
+            self.node(replica).is_some_and(|node| node.master == Some(self.myself.name));
+        if !is_my_replica {
             return;
         }
-        self.reset_manual();
-        let now_ms = turn.now_ms;
-        self.manual.until_ms = Some(now_ms + TIMEOUT_MS);
+        self.begin_manual(turn.now_ms);
         self.manual.replica = Some(replica);
-        let until_ms = now_ms + TIMEOUT_MS * PAUSE_TIMEOUTS;
-        self.orders.push(Order::PauseWrites { until_ms });
+        self.orders
+            .push(Order::PauseWrites { until_ms: turn.now_ms + PAUSE_TIMEOUTS * TIMEOUT_MS });
         self.note("manual-failover", format!("paused for {}", self.shown(replica)));
-        // So that the replica learns of the pause at once.
+        // The ping carries the offset at which the writes have stopped.
         self.answer_ping(connection, Body::Ping, turn);
     }
 
     /// A message of the master that has paused tells a replica how far it has to come.
     pub(super) fn hear_of_pause(&mut self, sender: NodeName, message: &BusMessage) {
-        if self.manual.is_under_way()
-            && self.myself.is_replica()
-            && self.myself.master == Some(sender)
-            && message.is_paused
-            && self.manual.master_offset.is_none()
-        {
+        let awaits_offset = self.manual.is_under_way() && self.manual.master_offset.is_none();
+        if awaits_offset && message.is_paused && self.is_replica_of(sender) {
             self.manual.master_offset = Some(message.offset);
             self.todo.manual = true;
         }
@@ -89,16 +125,14 @@ impl Cluster {
     ///
     /// Source: `cluster.c`, `clusterHandleManualFailover`.
     pub(super) fn go_on_with_manual(&mut self, turn: Turn<'_>) {
-        if !self.manual.is_under_way() || self.manual.can_start {
-            return;
-        }
-        let Some(offset) = self.manual.master_offset else { return };
-        if offset == turn.facts.offset {
-            self.manual.can_start = true;
-            self.forget_election();
-            self.todo.failover = true;
-        } else {
-            self.todo.manual = true;
+        let is_catching_up = self.manual.is_under_way() && !self.manual.can_start;
+        match self.manual.master_offset.filter(|_| is_catching_up) {
+            Some(goal) if goal == turn.facts.offset => {
+                self.allow_election();
+                self.todo.failover = true;
+            }
+            Some(_) => self.todo.manual = true,
+            None => {}
         }
     }
 

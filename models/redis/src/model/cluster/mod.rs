@@ -8,8 +8,9 @@
 //! ```text
 //! settings  name  flags                the nodes of a cluster
 //! node  nodes  others                  what a node knows of them
-//! bus  links  gossip  receive  cron    messages, connections, and when nodes send
-//! failure  state                       failed nodes, and whether the cluster works
+//! bus  links  receive  cron            messages, connections, and periodic work
+//! ping  gossip  sample                 what a ping tells about its sender and about others
+//! watch  failure  state                silent and failed nodes, and whether the cluster works
 //! epochs  claims  slots/               the owners of slots
 //! election/  manual  migration         replicas that become masters, or change their master
 //! conf                                 the state on disk
@@ -49,11 +50,14 @@ mod node;
 mod nodes;
 mod others;
 mod out;
+mod ping;
 mod receive;
+mod sample;
 mod settings;
 mod slots;
 mod state;
 mod turn;
+mod watch;
 
 use std::sync::Arc;
 
@@ -144,6 +148,8 @@ pub(crate) struct Cluster {
     out: Vec<Out>,
     /// Memory in which the gossip of a message is put together.
     spare_gossip: Vec<GossipEntry>,
+    /// Memory in which the cron lists the silent nodes.
+    spare_names: Vec<NodeName>,
     random: Random,
 }
 
@@ -158,6 +164,11 @@ struct Todo {
 }
 
 impl Todo {
+    /// A manual failover waits for the replication stream, so another pass would not advance it.
+    fn needs_another_pass(self) -> bool {
+        Self { manual: false, ..self } != Self::default()
+    }
+
     const fn save_and_sync(&mut self) {
         self.save = true;
         self.sync = true;
@@ -211,6 +222,7 @@ impl Cluster {
             orders: Vec::new(),
             out: Vec::new(),
             spare_gossip: Vec::new(),
+            spare_names: Vec::new(),
             // Another stream of the process's own.
             random: Random::new(boot.random.bits(), 0),
             settings,
@@ -280,28 +292,29 @@ impl Cluster {
     ///
     /// Source: `cluster.c`, `clusterBeforeSleep`.
     pub(crate) fn before_sleep(&mut self, turn: Turn<'_>) {
-        loop {
-            let todo = std::mem::take(&mut self.todo);
-            if todo == Todo::default() {
-                return;
-            }
-            if todo.manual {
-                if self.myself.is_replica() {
-                    self.go_on_with_manual(turn);
-                    self.go_on_with_election(turn);
-                }
-            } else if todo.failover {
+        let mut has_work = self.has_work();
+        while has_work {
+            let due = std::mem::take(&mut self.todo);
+            self.work_off(due, turn);
+            has_work = self.todo.needs_another_pass();
+        }
+    }
+
+    /// Makes one pass. Work that becomes due meanwhile belongs to the next one.
+    fn work_off(&mut self, due: Todo, turn: Turn<'_>) {
+        match due {
+            Todo { manual: true, .. } if self.is_replica() => {
+                self.go_on_with_manual(turn);
                 self.go_on_with_election(turn);
             }
-            if todo.update_state {
-                self.update_state(turn);
-            }
-            if todo.save {
-                self.save(todo.sync);
-            }
-            if self.todo == (Todo { manual: true, ..Todo::default() }) {
-                return;
-            }
+            Todo { manual: false, failover: true, .. } => self.go_on_with_election(turn),
+            _ => {}
+        }
+        if due.update_state {
+            self.update_state(turn);
+        }
+        if due.save {
+            self.save(due.sync);
         }
     }
 

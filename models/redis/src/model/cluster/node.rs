@@ -74,6 +74,10 @@ pub(super) enum LinkState {
 }
 
 impl Heard {
+    pub(super) const fn owes_pong(&self) -> bool {
+        self.ping_sent_ms != 0
+    }
+
     /// When the node was heard of last, or pinged if it has not answered since.
     pub(super) const fn last_ms(&self) -> i64 {
         if self.ping_sent_ms == 0 { self.pong_received_ms } else { self.ping_sent_ms }
@@ -119,6 +123,22 @@ impl Node {
 
     pub(super) const fn is_in_handshake(&self) -> bool {
         self.flags.any_of(Flags::HANDSHAKE)
+    }
+
+    /// This node has not reached it, and most masters have yet to agree.
+    pub(super) const fn is_suspected(&self) -> bool {
+        self.flags.any_of(Flags::PFAIL)
+    }
+
+    /// Its name or its address is unknown.
+    pub(super) const fn is_stranger(&self) -> bool {
+        self.flags.any_of(Flags::NOADDR.with(Flags::HANDSHAKE))
+    }
+
+    /// Gives a master the flags of a replica.
+    pub(super) const fn demote(&mut self) {
+        self.flags.clear(Flags::MASTER.with(Flags::MIGRATE_TO));
+        self.flags.set(Flags::REPLICA);
     }
 
     /// A master that is known and has not failed.

@@ -3,7 +3,7 @@
 use std::iter;
 
 use super::node::{Heard, Node};
-use super::{Cluster, Flags, NodeName};
+use super::{Cluster, Flags, NodeName, Order};
 
 /// The seconds for which a forgotten node is not added again. Source: `cluster.c`,
 /// `CLUSTER_BLACKLIST_TTL`.
@@ -33,6 +33,14 @@ impl Cluster {
         } else {
             self.others.hear(name, change)
         }
+    }
+
+    pub(super) fn my_master(&self) -> Option<&Node> {
+        self.node(self.myself.master?)
+    }
+
+    pub(super) fn is_replica_of(&self, master: NodeName) -> bool {
+        self.is_replica() && self.myself.master == Some(master)
     }
 
     /// The replicas of a node, as far as they are known.
@@ -114,18 +122,26 @@ impl Cluster {
     /// This node becomes another's replica. Source: `cluster.c`, `clusterSetMaster`.
     pub(super) fn replicate(&mut self, master: NodeName) {
         debug_assert!(master != self.myself.name, "a node never replicates itself");
+        self.note("replicates", self.shown(master));
         if self.myself.is_master() {
-            self.myself.flags.clear(Flags::MASTER.with(Flags::MIGRATE_TO));
-            self.myself.flags.set(Flags::REPLICA);
-            self.migrating.clear();
-            self.importing.clear();
+            self.myself.demote();
+            self.cancel_slot_moves();
         }
         self.set_replica_of(self.myself.name, Some(master));
-        let address = self.node(master).and_then(|node| node.address);
-        self.orders.extend(address.map(super::Order::Follow));
+        self.order_to_follow();
         self.reset_manual();
         self.forget_election();
-        self.note("replicates", self.shown(master));
+    }
+
+    /// Tells the server to follow this node's master, if its address is known.
+    pub(super) fn order_to_follow(&mut self) {
+        let address = self.my_master().and_then(|master| master.address);
+        self.orders.extend(address.map(Order::Follow));
+    }
+
+    pub(super) fn become_master(&mut self) {
+        self.set_master(self.myself.name);
+        self.orders.push(Order::Lead);
     }
 
     /// Ignores gossip about a node for a while. Source: `cluster.c`, `clusterBlacklistAddNode`.

@@ -191,12 +191,11 @@ impl Others {
         Some(self.nodes.remove(place))
     }
 
-    /// Returns the nodes that were heard of last before a moment.
+    /// Appends the nodes that were heard of last before a moment.
     #[inline]
-    pub(super) fn silent_since(&mut self, moment_ms: i64) -> Vec<NodeName> {
-        let mut silent = Vec::new();
+    pub(super) fn list_silent_since(&mut self, moment_ms: i64, silent: &mut Vec<NodeName>) {
         if self.earliest_ms >= moment_ms {
-            return silent;
+            return;
         }
         self.earliest_ms = i64::MAX;
         for (heard_ms, node) in self.heard_ms.iter_mut().zip(&self.nodes) {
@@ -208,7 +207,6 @@ impl Others {
             }
             self.earliest_ms = self.earliest_ms.min(*heard_ms);
         }
-        silent
     }
 
     #[inline]
@@ -241,6 +239,14 @@ impl Summary {
 mod tests {
     use super::*;
     use crate::machine::NodeId;
+
+    impl Others {
+        fn silent_since(&mut self, moment_ms: i64) -> Vec<NodeName> {
+            let mut silent = Vec::new();
+            self.list_silent_since(moment_ms, &mut silent);
+            silent
+        }
+    }
 
     fn node(number: u16, flags: Flags) -> Node {
         Node::new(NodeName::of(NodeId(number)), Some(NodeId(number)), flags, 0)

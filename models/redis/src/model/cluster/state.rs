@@ -24,45 +24,68 @@ const REJOIN_DELAY_MAX_MS: i64 = 5_000;
 /// How long a master serves nothing after it has started: milliseconds from the first look.
 const WRITABLE_DELAY_MS: i64 = 2_000;
 
+#[derive(Clone, Copy)]
+enum Health {
+    Working,
+    /// This node reaches too few of the masters with slots.
+    Minority {
+        reachable: usize,
+    },
+    /// A slot has no working owner, and the settings require one.
+    Uncovered,
+}
+
 impl Cluster {
     /// Looks again whether the cluster works.
     pub(super) fn update_state(&mut self, turn: Turn<'_>) {
-        let now_ms = turn.now_ms;
         self.todo.update_state = false;
-        // A master that has just started might be one that has been replaced: others get the time
-        // to tell it.
-        let first_ms = *self.first_looked_ms.get_or_insert(now_ms);
-        let is_master = self.myself.is_master();
-        if is_master && !self.is_ok && now_ms - first_ms < WRITABLE_DELAY_MS {
+        let first_looked_ms = *self.first_looked_ms.get_or_insert(turn.now_ms);
+        if self.must_wait(turn.now_ms - first_looked_ms, WRITABLE_DELAY_MS) {
             return;
         }
-        let mut is_ok = !self.settings.require_full_coverage || self.is_covered();
-        let (mut size, mut reachable) = (0, 0);
-        for node in self.nodes().filter(|node| node.is_voter()) {
-            size += 1;
-            reachable += usize::from(!node.is_failing());
+        self.size = self.nodes().filter(|node| node.is_voter()).count();
+        let health = self.health();
+        if let Health::Minority { .. } = health {
+            self.among_minority_ms = turn.now_ms;
         }
-        self.size = size;
-        let is_among_majority = reachable >= self.majority();
-        if !is_among_majority {
-            is_ok = false;
-            self.among_minority_ms = now_ms;
-        }
-        if is_ok == self.is_ok {
-            return;
-        }
-        let rejoin_delay_ms = self.timeout_ms.clamp(REJOIN_DELAY_MIN_MS, REJOIN_DELAY_MAX_MS);
-        if is_ok && is_master && now_ms - self.among_minority_ms < rejoin_delay_ms {
-            return;
-        }
-        self.is_ok = is_ok;
-        match (is_ok, is_among_majority) {
-            (true, _) => self.note("cluster-ok", ""),
-            (false, true) => self.note("cluster-down", "not all slots are served"),
-            (false, false) => {
-                self.note("cluster-down", format!("{reachable} of {size} masters reachable"));
+        match (self.is_ok, health) {
+            (true, Health::Minority { reachable }) => {
+                self.go_down(format!("{reachable} of {} masters reachable", self.size));
             }
+            (true, Health::Uncovered) => self.go_down("not all slots are served"),
+            (false, Health::Working) => self.come_up_if_due(turn.now_ms),
+            (true, Health::Working) | (false, _) => {}
         }
+    }
+
+    fn health(&self) -> Health {
+        let reachable = self.nodes().filter(|node| node.is_voter() && !node.is_failing()).count();
+        if reachable < self.majority() {
+            Health::Minority { reachable }
+        } else if self.settings.require_full_coverage && !self.is_covered() {
+            Health::Uncovered
+        } else {
+            Health::Working
+        }
+    }
+
+    /// A master that is back from a restart or a network cut may have been replaced. It gives the
+    /// others time to say so.
+    const fn must_wait(&self, back_for_ms: i64, delay_ms: i64) -> bool {
+        self.myself.is_master() && !self.is_ok && back_for_ms < delay_ms
+    }
+
+    fn come_up_if_due(&mut self, now_ms: i64) {
+        let delay_ms = self.timeout_ms.clamp(REJOIN_DELAY_MIN_MS, REJOIN_DELAY_MAX_MS);
+        if !self.must_wait(now_ms - self.among_minority_ms, delay_ms) {
+            self.is_ok = true;
+            self.note("cluster-ok", "");
+        }
+    }
+
+    fn go_down(&mut self, reason: impl Into<String>) {
+        self.is_ok = false;
+        self.note("cluster-down", reason);
     }
 
     /// Each slot is served by a node that has not failed. No slot is in two sets.

@@ -4,6 +4,7 @@
 use bytes::Bytes;
 
 use super::instance::{Id, Instance};
+use super::vote::NOBODY;
 use super::{Sentinel, hello};
 use crate::lean::VecMap;
 use crate::machine::{ConnectionId, Context};
@@ -292,22 +293,24 @@ impl Sentinel {
         id: &Bytes,
         context: &mut Context<'_>,
     ) -> Result<Reply, Reply> {
-        let master = self.group.master.node;
-        let is_port = integer(port)? == i64::from(redis_port(master));
-        let epoch = integer(epoch)?;
-        let is_the_master = is_port && address::node(ip, port) == Some(master);
-        let is_down = self.tilt_since_ms.is_none() && is_the_master && self.group.master.is_down;
-        let (mut leader, mut leader_epoch) = (None, 0);
-        if is_the_master && &id[..] != b"*" {
-            let candidate = String::from_utf8_lossy(id).into_owned();
-            let epoch = u64::try_from(epoch).unwrap_or(0);
-            (leader, leader_epoch) = self.vote(epoch, &candidate, context);
-        }
-        Ok(Reply::Array(vec![
-            Reply::Int(i64::from(is_down)),
-            Reply::Bulk(leader.map_or_else(|| Bytes::from_static(b"*"), Bytes::from)),
+        let (port_number, epoch) = (integer(port)?, u64::try_from(integer(epoch)?).unwrap_or(0));
+        let master = &self.group.master;
+        let is_our_master = address::node(ip, port) == Some(master.node)
+            && port_number == i64::from(redis_port(master.node));
+        let agrees = is_our_master && master.is_down && self.tilt_since_ms.is_none();
+        let asks_for_vote = is_our_master && id != NOBODY;
+        let (leader, leader_epoch) = if asks_for_vote {
+            self.consider_candidate(epoch, &String::from_utf8_lossy(id), context);
+            (self.group.leader.as_deref().unwrap_or(NOBODY), self.group.leader_epoch)
+        } else {
+            (NOBODY, 0)
+        };
+        let items = vec![
+            Reply::Int(i64::from(agrees)),
+            Reply::Bulk(Bytes::copy_from_slice(leader.as_bytes())),
             Reply::Int(leader_epoch.cast_signed()),
-        ]))
+        ];
+        Ok(Reply::Array(items))
     }
 
     /// `SENTINEL FAILOVER`: without asking the others.

@@ -3,23 +3,27 @@
 
 use super::instance::{Id, Instance, Role};
 use super::link::Asked;
+use super::vote::NOBODY;
 use super::{Sentinel, command, period};
 use crate::machine::Context;
 use crate::model::address::{host, redis_port};
 use crate::model::resp::Reply;
 
-impl Instance {
-    /// How long the instance has not answered. Source: `sentinelCheckSubjectivelyDown`.
-    const fn silent_for_ms(&self, now_ms: i64) -> i64 {
-        if self.link.unanswered_since_ms != 0 {
-            now_ms - self.link.unanswered_since_ms
-        } else if self.link.is_disconnected {
-            now_ms - self.link.available_ms
-        } else {
-            0
-        }
-    }
+/// How long the answer of a peer counts. Source: `sentinelAskMasterStateToOtherSentinels`.
+const ANSWER_VALIDITY_MS: i64 = 5 * period::ASK;
 
+/// How much longer than `down_after` a master may report that it is a replica. Source:
+/// `sentinelCheckSubjectivelyDown`.
+const WRONG_ROLE_GRACE_MS: i64 = 2 * period::INFO;
+
+/// Which of the connected peers get a question.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Peers {
+    All,
+    WithoutFreshAnswer,
+}
+
+impl Instance {
     /// Handles another Sentinel's opinion of the master, and its vote. Source:
     /// `sentinelReceiveIsMasterDownReply`.
     pub(super) fn is_asked_about_master(&mut self, reply: &Reply, now_ms: i64) {
@@ -29,7 +33,7 @@ impl Instance {
         };
         self.peer.said_ms = now_ms;
         self.peer.says_down = *is_down == 1;
-        if &leader[..] != b"*" {
+        if leader != NOBODY {
             self.peer.voted_for = Some(String::from_utf8_lossy(leader).into_owned());
             self.peer.voted_epoch = u64::try_from(*epoch).unwrap_or(0);
         }
@@ -39,22 +43,31 @@ impl Instance {
 impl Sentinel {
     /// Source: `sentinelCheckSubjectivelyDown`.
     pub(super) fn look_whether_down(&mut self, id: Id, context: &mut Context<'_>) {
-        let now_ms = self.now_ms;
-        let down_after_ms = self.settings.down_after_ms();
+        let is_down =
+            self.is_unresponsive(id) || id == Id::Master && self.has_master_stepped_down();
         let instance = self.group.get_mut(id);
-        let silent_for_ms = instance.silent_for_ms(now_ms);
-        instance.link.close_if_silent(now_ms, down_after_ms, context);
-        let is_no_master = id == Id::Master
-            && instance.role == Role::Replica
-            && now_ms - instance.role_since_ms > down_after_ms + period::INFO * 2;
-        let is_down = silent_for_ms > down_after_ms || is_no_master;
+        instance.link.close_if_silent(self.now_ms, self.settings.down_after_ms(), context);
         let was_down = std::mem::replace(&mut instance.is_down, is_down);
-        if is_down && !was_down {
-            instance.down_since_ms = now_ms;
-            self.event_about("+sdown", id, "", context);
-        } else if was_down && !is_down {
-            self.event_about("-sdown", id, "", context);
+        match (was_down, is_down) {
+            (false, true) => {
+                instance.down_since_ms = self.now_ms;
+                self.event_about("+sdown", id, "", context);
+            }
+            (true, false) => self.event_about("-sdown", id, "", context),
+            (false, false) | (true, true) => {}
         }
+    }
+
+    fn is_unresponsive(&self, id: Id) -> bool {
+        let since_ms = self.group.get(id).link.unresponsive_since_ms();
+        since_ms.is_some_and(|since_ms| self.age_ms(since_ms) > self.settings.down_after_ms())
+    }
+
+    /// A master that has become a replica answers pings, but takes no writes.
+    fn has_master_stepped_down(&self) -> bool {
+        let master = &self.group.master;
+        let limit_ms = self.settings.down_after_ms().saturating_add(WRONG_ROLE_GRACE_MS);
+        master.role == Role::Replica && self.age_ms(master.role_since_ms) > limit_ms
     }
 
     /// Source: `sentinelCheckObjectivelyDown`.
@@ -74,26 +87,34 @@ impl Sentinel {
 
     /// Asks the other Sentinels about a master that is down, and for their votes when a failover has
     /// begun. Source: `sentinelAskMasterStateToOtherSentinels`.
-    pub(super) fn ask_others(&mut self, is_forced: bool, context: &mut Context<'_>) {
-        let now_ms = self.now_ms;
-        for peer in &mut self.group.sentinels {
-            let silent_for_ms = now_ms - peer.peer.said_ms;
-            if silent_for_ms > period::ASK * 5 {
-                peer.peer.says_down = false;
-                peer.peer.voted_for = None;
-            }
-            if !self.group.master.is_down
-                || peer.link.is_disconnected
-                || !is_forced && silent_for_ms < period::ASK
-            {
-                continue;
-            }
-            let master = self.group.master.node;
-            let (ip, port) = (host(master), redis_port(master).to_string());
-            let epoch = self.current_epoch.to_string();
-            let id = if self.group.failover.is_in_progress() { &self.my_id } else { "*" };
-            let words = ["SENTINEL", "is-master-down-by-addr", &ip, &port, &epoch, id];
-            peer.link.ask(Asked::IsMasterDown, command(words), context);
+    pub(super) fn ask_others(&mut self, peers: Peers, context: &mut Context<'_>) {
+        self.forget_old_answers();
+        if !self.group.master.is_down {
+            return;
         }
+        for at in 0..self.group.sentinels.len() {
+            let Instance { peer, link, .. } = &self.group.sentinels[at];
+            let is_due = peers == Peers::All || self.age_ms(peer.said_ms) >= period::ASK;
+            if is_due && !link.is_disconnected {
+                self.ask_about_master(at, context);
+            }
+        }
+    }
+
+    fn forget_old_answers(&mut self) {
+        let peers = self.group.sentinels.iter_mut().map(|sentinel| &mut sentinel.peer);
+        for peer in peers.filter(|peer| self.now_ms - peer.said_ms > ANSWER_VALIDITY_MS) {
+            (peer.says_down, peer.voted_for) = (false, None);
+        }
+    }
+
+    fn ask_about_master(&mut self, at: usize, context: &mut Context<'_>) {
+        let master = self.group.master.node;
+        let (ip, port) = (host(master), redis_port(master).to_string());
+        let epoch = self.current_epoch.to_string();
+        let candidate = if self.group.failover.is_in_progress() { &self.my_id } else { NOBODY };
+        let question =
+            command(["SENTINEL", "is-master-down-by-addr", &ip, &port, &epoch, candidate]);
+        self.group.sentinels[at].link.ask(Asked::IsMasterDown, question, context);
     }
 }

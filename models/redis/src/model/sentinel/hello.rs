@@ -8,7 +8,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::instance::{Id, Instance, Role};
-use super::{Sentinel, command};
+use super::{Sentinel, command, period};
 use crate::machine::{Context, NodeId};
 use crate::model::address::{self, host, redis_port, sentinel_port};
 use crate::model::resp::Reply;
@@ -88,22 +88,34 @@ impl Sentinel {
 
     /// Source: `sentinelProcessHelloMessage`. A Sentinel's own words come back to it and tell it nothing.
     pub(super) fn take_hello(&mut self, line: &[u8], context: &mut Context<'_>) {
-        let Some(hello) = self.read_hello(line) else { return };
-        if hello.id == self.my_id {
+        let Some(hello) = self.read_hello(line).filter(|hello| hello.id != self.my_id) else {
             return;
-        }
-        let at = self.known_sentinel(&hello, context);
+        };
+        let sender = self.known_sentinel(&hello, context);
+        self.group.sentinels[sender].peer.hello_ms = self.now_ms;
         if hello.current_epoch > self.current_epoch {
             self.enter_epoch(hello.current_epoch, context);
         }
-        if self.group.config_epoch < hello.config_epoch {
-            self.group.config_epoch = hello.config_epoch;
-            if self.group.master.node != hello.master {
-                self.event_about("+config-update-from", Id::Sentinel(at), "", context);
-                self.switch_master(hello.master, context);
-            }
+        if hello.config_epoch > self.group.config_epoch {
+            self.adopt_configuration(&hello, Id::Sentinel(sender), context);
         }
-        self.group.sentinels[at].peer.hello_ms = self.now_ms;
+    }
+
+    /// A newer configuration needs no vote, because its epoch has had only one leader.
+    fn adopt_configuration(&mut self, hello: &Hello, sender: Id, context: &mut Context<'_>) {
+        self.group.config_epoch = hello.config_epoch;
+        if hello.master != self.group.master.node {
+            self.event_about("+config-update-from", sender, "", context);
+            self.switch_master(hello.master, context);
+        }
+    }
+
+    /// Makes a hello due on every link. Source: `sentinelForceHelloUpdateForMaster`.
+    pub(super) fn make_hellos_due(&mut self) {
+        for id in self.group.ids() {
+            let instance = self.group.get_mut(id);
+            instance.published_ms = (instance.published_ms - (period::PUBLISH + 1)).max(0);
+        }
     }
 
     /// Parses a hello, unless its sender has sent the same line before, as it nearly always has.

@@ -35,6 +35,12 @@ pub(super) enum Id {
     Sentinel(usize),
 }
 
+impl Id {
+    pub(super) const fn is_server(self) -> bool {
+        matches!(self, Self::Master | Self::Replica(_))
+    }
+}
+
 /// One instance. Source: `struct sentinelRedisInstance`.
 #[derive(Debug)]
 pub(super) struct Instance {

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::instance::{Id, Instance};
-use super::{Sentinel, command, period};
+use super::{Sentinel, command, hello, period};
 use crate::machine::{ConnectionId, Context};
 use crate::message::Message;
 
@@ -24,6 +24,10 @@ pub(super) enum Asked {
 /// How many commands may be unanswered on a link before the periodic ones are left out. Source:
 /// `SENTINEL_MAX_PENDING_COMMANDS`.
 const PENDING_MOST: usize = 100;
+
+/// A working subscription carries at least this Sentinel's own hellos, so it is never silent for
+/// longer. Source: `sentinelCheckSubjectivelyDown`.
+const SUBSCRIPTION_SILENCE_MS: i64 = 3 * period::PUBLISH;
 
 #[derive(Debug)]
 struct Connection {
@@ -91,6 +95,15 @@ impl Link {
         !self.is_disconnected && self.pending.len() < PENDING_MOST
     }
 
+    /// Since when the Sentinel has waited for a sign of life, if it waits for one.
+    pub(super) const fn unresponsive_since_ms(&self) -> Option<i64> {
+        match (self.unanswered_since_ms, self.is_disconnected) {
+            (0, false) => None,
+            (0, true) => Some(self.available_ms),
+            (pinged_ms, _) => Some(pinged_ms),
+        }
+    }
+
     /// Asks for something; false where there is no connection.
     pub(super) fn ask(
         &mut self,
@@ -132,18 +145,14 @@ impl Link {
         down_after_ms: i64,
         context: &mut Context<'_>,
     ) {
-        let is_old = |connection: &Option<Connection>| {
-            let since_ms = connection.as_ref().map(|connection| connection.since_ms);
-            since_ms.is_some_and(|since_ms| now_ms - since_ms > period::LINK_LEAST)
-        };
-        if is_old(&self.commands)
-            && self.unanswered_since_ms != 0
-            && now_ms - self.unanswered_since_ms > down_after_ms / 2
-            && now_ms - self.ponged_ms > down_after_ms / 2
-        {
+        let is_old = |connection: &Connection| now_ms - connection.since_ms > period::LINK_LEAST;
+        let ignores_pings = self.unanswered_since_ms != 0
+            && now_ms - self.unanswered_since_ms.max(self.ponged_ms) > down_after_ms / 2;
+        let misses_hellos = now_ms - self.heard_ms > SUBSCRIPTION_SILENCE_MS;
+        if ignores_pings && self.commands.as_ref().is_some_and(is_old) {
             self.close_commands(context);
         }
-        if is_old(&self.subscription) && now_ms - self.heard_ms > period::PUBLISH * 3 {
+        if misses_hellos && self.subscription.as_ref().is_some_and(is_old) {
             self.close_subscription(context);
         }
     }
@@ -190,29 +199,40 @@ impl Sentinel {
     /// Connects with an instance, as far as a connection is missing, at most once in a second. Source:
     /// `sentinelReconnectInstance`.
     pub(super) fn reconnect(&mut self, id: Id, context: &mut Context<'_>) {
-        let now_ms = self.now_ms;
-        let instance = self.group.get_mut(id);
-        let is_server = !matches!(id, Id::Sentinel(_));
-        if !instance.link.is_disconnected || now_ms - instance.link.tried_ms < period::PING {
+        let link = &mut self.group.get_mut(id).link;
+        let is_due = link.is_disconnected && self.now_ms - link.tried_ms >= period::PING;
+        if !is_due {
             return;
         }
-        instance.link.tried_ms = now_ms;
-        if instance.link.commands.is_none() {
-            let connection = Connection::open(instance, now_ms, context);
-            instance.link.commands = Some(connection);
-            instance.link.pending.clear();
-            let name = format!("sentinel-{}-cmd", &self.my_id[..8]);
-            instance.link.ask(Asked::Other, command(["CLIENT", "SETNAME", &name]), context);
-            instance.ping(now_ms, context);
+        (link.is_disconnected, link.tried_ms) = (false, self.now_ms);
+        let lacks_commands = link.commands.is_none();
+        let lacks_subscription = id.is_server() && link.subscription.is_none();
+        if lacks_commands {
+            self.open_commands(id, context);
         }
-        if is_server && instance.link.subscription.is_none() {
-            let mut connection = Connection::open(instance, now_ms, context);
-            let name = format!("sentinel-{}-pubsub", &self.my_id[..8]);
-            connection.send(command(["CLIENT", "SETNAME", &name]), context);
-            connection.send(command(["SUBSCRIBE", super::hello::CHANNEL]), context);
-            instance.link.subscription = Some(connection);
+        if lacks_subscription {
+            self.open_subscription(id, context);
         }
-        instance.link.is_disconnected = false;
+    }
+
+    fn open_commands(&mut self, id: Id, context: &mut Context<'_>) {
+        let set_name = self.set_name_command("cmd");
+        let instance = self.group.get_mut(id);
+        instance.link.commands = Some(Connection::open(instance, self.now_ms, context));
+        instance.link.pending.clear();
+        instance.link.ask(Asked::Other, set_name, context);
+        instance.ping(self.now_ms, context);
+    }
+
+    fn open_subscription(&mut self, id: Id, context: &mut Context<'_>) {
+        let mut connection = Connection::open(self.group.get(id), self.now_ms, context);
+        connection.send(self.set_name_command("pubsub"), context);
+        connection.send(command(["SUBSCRIBE", hello::CHANNEL]), context);
+        self.group.get_mut(id).link.subscription = Some(connection);
+    }
+
+    fn set_name_command(&self, purpose: &str) -> Arc<[Bytes]> {
+        command(["CLIENT", "SETNAME", &format!("sentinel-{:.8}-{purpose}", self.my_id)])
     }
 
     /// A connection that was asked for is open.

@@ -17,6 +17,7 @@
 //! timer      the checks that run ten to nineteen times a second, and TILT
 //! monitor    PING, INFO and hello, and the effect of their answers
 //! info       reads INFO
+//! roles      the roles that servers report, and the correction of wrong ones
 //! hello      how Sentinels find each other and spread the newest configuration
 //! down       SDOWN and ODOWN
 //! vote       votes for the Sentinel that leads a failover
@@ -53,6 +54,7 @@ mod instance;
 mod link;
 mod monitor;
 mod report;
+mod roles;
 mod settings;
 mod timer;
 mod vote;
@@ -232,6 +234,11 @@ impl Sentinel {
         const HZ: u64 = 10;
         let hz = HZ + self.random.below(HZ);
         context.set_timer_at(Self::TIMER, now + std::time::Duration::from_millis(1000 / hz));
+    }
+
+    /// The milliseconds since a moment. They are negative if the clock was set back past it.
+    const fn age_ms(&self, moment_ms: i64) -> i64 {
+        self.now_ms - moment_ms
     }
 
     /// A number of milliseconds by which to fall out of step with the others. Source:

@@ -5,9 +5,8 @@ use std::sync::LazyLock;
 
 use bytes::Bytes;
 
-use super::failover::Step;
 use super::info::Info;
-use super::instance::{Id, Instance, Reconfiguration, Role};
+use super::instance::{Id, Instance, Role};
 use super::link::Asked;
 use super::{Sentinel, command, period};
 use crate::machine::{ConnectionId, Context};
@@ -46,30 +45,43 @@ impl Instance {
 impl Sentinel {
     /// Source: `sentinelSendPeriodicCommands`.
     pub(super) fn send_periodic_commands(&mut self, id: Id, context: &mut Context<'_>) {
-        let now_ms = self.now_ms;
-        let is_closely_watched =
-            self.group.is_objectively_down || self.group.failover.is_in_progress();
-        let ping_period_ms = self.settings.down_after_ms().min(period::PING);
-        let instance = self.group.get_mut(id);
-        if !instance.link.may_be_asked() {
+        if !self.group.get(id).link.may_be_asked() {
             return;
         }
-        let is_watched = matches!(id, Id::Replica(_))
-            && (is_closely_watched || instance.replica.link_down_ms != 0);
-        let info_period_ms = if is_watched { period::INFO_WHILE_DOWN } else { period::INFO };
-        let is_info_old = instance.info_ms == 0 || now_ms - instance.info_ms > info_period_ms;
-        if !matches!(id, Id::Sentinel(_)) && is_info_old {
-            instance.link.ask(Asked::Info, INFO.clone(), context);
+        if self.is_info_due(id) {
+            self.group.get_mut(id).link.ask(Asked::Info, INFO.clone(), context);
         }
-        if now_ms - instance.link.ponged_ms > ping_period_ms
-            && now_ms - instance.link.pinged_ms > ping_period_ms / 2
-        {
-            instance.ping(now_ms, context);
+        if self.is_ping_due(id) {
+            self.group.get_mut(id).ping(self.now_ms, context);
         }
-        if now_ms - instance.published_ms > period::PUBLISH {
+        if self.is_hello_due(id) {
             let hello = self.hello();
             self.group.get_mut(id).link.ask(Asked::Hello, hello, context);
         }
+    }
+
+    fn is_info_due(&self, id: Id) -> bool {
+        let instance = self.group.get(id);
+        let may_change_soon = self.group.is_objectively_down
+            || self.group.failover.is_in_progress()
+            || instance.replica.link_down_ms != 0;
+        let period_ms = match id {
+            Id::Sentinel(_) => return false,
+            Id::Replica(_) if may_change_soon => period::INFO_WHILE_DOWN,
+            Id::Replica(_) | Id::Master => period::INFO,
+        };
+        instance.info_ms == 0 || self.age_ms(instance.info_ms) > period_ms
+    }
+
+    /// The period counts from the last answer. Without one, the ping is repeated twice in a period.
+    fn is_ping_due(&self, id: Id) -> bool {
+        let link = &self.group.get(id).link;
+        let period_ms = period::PING.min(self.settings.down_after_ms());
+        self.age_ms(link.ponged_ms) > period_ms && self.age_ms(link.pinged_ms) > period_ms / 2
+    }
+
+    fn is_hello_due(&self, id: Id) -> bool {
+        self.age_ms(self.group.get(id).published_ms) > period::PUBLISH
     }
 
     pub(super) fn answered(
@@ -145,86 +157,6 @@ impl Sentinel {
             self.event_about("+slave", id, "", context);
             self.is_config_changed = true;
         }
-    }
-
-    /// Records the role that an instance reports, which may not be the expected one.
-    fn note_role(&mut self, id: Id, role: Role, context: &mut Context<'_>) {
-        let now_ms = self.now_ms;
-        let instance = self.group.get_mut(id);
-        if instance.role == role {
-            return;
-        }
-        instance.role = role;
-        instance.role_since_ms = now_ms;
-        if role == Role::Replica {
-            instance.replica.follows_since_ms = now_ms;
-        }
-        let (expected, word) = match role {
-            Role::Master => (id == Id::Master, "master"),
-            Role::Replica => (matches!(id, Id::Replica(_)), "slave"),
-        };
-        let event = if expected { "+role-change" } else { "-role-change" };
-        self.event_about(event, id, &format!(" new reported role is {word}"), context);
-    }
-
-    /// A replica reports that it is a master. Either it is the promoted one, or the Sentinel
-    /// corrects it.
-    fn replica_is_master(&mut self, at: usize, context: &mut Context<'_>) {
-        let is_promoted = self.group.replicas[at].replica.is_promoted;
-        if is_promoted && self.group.failover.step == Some(Step::WaitPromotion) {
-            return self.promotion_is_seen(at, context);
-        }
-        // Time for the news of a newer configuration to come first.
-        let wait_ms = period::PUBLISH * 4;
-        let replica = &self.group.replicas[at];
-        if !is_promoted
-            && self.is_master_sane()
-            && replica.has_been_up_for(self.now_ms, wait_ms)
-            && self.now_ms - replica.role_since_ms > wait_ms
-            && self.send_replicaof(at, Some(self.group.master.node), context)
-        {
-            self.event_about("+convert-to-slave", Id::Replica(at), "", context);
-        }
-    }
-
-    /// Handles a replica's report of its master: the current one, the promoted one, or a wrong one.
-    fn replica_follows(&mut self, at: usize, context: &mut Context<'_>) {
-        let now_ms = self.now_ms;
-        let wait_ms = self.settings.failover_timeout_ms();
-        let master = self.group.master.node;
-        let replica = &self.group.replicas[at];
-        if replica.replica.follows != Some(master)
-            && self.is_master_sane()
-            && replica.has_been_up_for(now_ms, wait_ms)
-            && now_ms - replica.replica.follows_since_ms > wait_ms
-            && self.send_replicaof(at, Some(master), context)
-        {
-            self.event_about("+fix-slave-config", Id::Replica(at), "", context);
-        }
-        let promoted = self.group.promoted().map(|at| self.group.replicas[at].node);
-        let facts = &mut self.group.replicas[at].replica;
-        if facts.reconfiguration == Reconfiguration::Sent
-            && facts.follows.is_some()
-            && facts.follows == promoted
-        {
-            facts.reconfiguration = Reconfiguration::InProgress;
-            self.event_about("+slave-reconf-inprog", Id::Replica(at), "", context);
-        }
-        let facts = &mut self.group.replicas[at].replica;
-        if facts.reconfiguration == Reconfiguration::InProgress && facts.is_link_up {
-            facts.reconfiguration = Reconfiguration::Done;
-            self.event_about("+slave-reconf-done", Id::Replica(at), "", context);
-        }
-    }
-
-    /// The master says that it is one, is up, and was heard of lately. Source:
-    /// `sentinelMasterLooksSane`.
-    fn is_master_sane(&self) -> bool {
-        let master = &self.group.master;
-        master.role == Role::Master
-            && !master.is_down
-            && !self.group.is_objectively_down
-            && self.now_ms - master.info_ms < period::INFO * 2
     }
 }
 

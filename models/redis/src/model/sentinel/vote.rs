@@ -1,73 +1,76 @@
 //! Votes for the Sentinel that leads a failover. Each Sentinel votes once in an epoch.
 
+use std::cmp::Reverse;
+
 use super::Sentinel;
-use crate::lean::VecMap;
 use crate::machine::Context;
 
+/// The name in a question that asks for no vote, and in an answer that has none. Source:
+/// `sentinelAskMasterStateToOtherSentinels`.
+pub(super) const NOBODY: &str = "*";
+
 impl Sentinel {
-    /// Votes for a Sentinel, unless this one has voted in that epoch; gives the vote that stands.
+    /// Handles a request for this Sentinel's vote. The first candidate of an epoch gets it.
     /// Source: `sentinelVoteLeader`.
-    pub(super) fn vote(
+    pub(super) fn consider_candidate(
         &mut self,
         epoch: u64,
         candidate: &str,
         context: &mut Context<'_>,
-    ) -> (Option<String>, u64) {
+    ) {
         if epoch > self.current_epoch {
             self.enter_epoch(epoch, context);
         }
-        if self.group.leader_epoch < epoch && self.current_epoch <= epoch {
-            debug_assert!(self.group.leader_epoch < self.current_epoch, "one vote in an epoch");
-            debug_assert!(epoch == self.current_epoch, "a vote is for the current epoch");
-            self.group.leader = Some(candidate.to_owned());
-            self.group.leader_epoch = self.current_epoch;
-            self.is_config_changed = true;
-            let detail = format!("{candidate} {}", self.current_epoch);
-            self.event("+vote-for-leader", &detail, context);
-            // After a vote for another Sentinel, this one starts no failover for a while.
-            if candidate != self.my_id {
-                self.group.failover.started_ms = self.now_ms + self.desynchronization();
-            }
+        if self.may_vote_in(epoch) {
+            self.vote(epoch, candidate.to_owned(), context);
         }
-        (self.group.leader.clone(), self.group.leader_epoch)
     }
 
-    /// Returns the winner of an epoch. It needs the votes of a majority of all known Sentinels, and
-    /// of a quorum. Source: `sentinelGetLeader`.
-    pub(super) fn leader(&mut self, epoch: u64, context: &mut Context<'_>) -> Option<String> {
+    /// Gives an unused vote to the favourite of the peers. Source: `sentinelGetLeader`.
+    pub(super) fn vote_for_favourite(&mut self, epoch: u64, context: &mut Context<'_>) {
+        if self.may_vote_in(epoch) {
+            self.vote(epoch, self.favourite().to_owned(), context);
+        }
+    }
+
+    /// The leader of an epoch needs a quorum, and a majority of all known Sentinels. So a low quorum
+    /// cannot give an epoch two leaders. Source: `sentinelGetLeader`.
+    pub(super) fn is_elected_in(&self, epoch: u64) -> bool {
+        let own_ballot = self.group.leader.as_deref().filter(|_| self.group.leader_epoch == epoch);
+        let votes =
+            self.peer_ballots().chain(own_ballot).filter(|name| *name == self.my_id).count();
         let voters = self.group.sentinels.len() + 1;
-        let mut votes: VecMap<String, usize> = VecMap::new();
-        for peer in &self.group.sentinels {
-            if let Some(leader) = &peer.peer.voted_for
-                && peer.peer.voted_epoch == self.current_epoch
-            {
-                *votes.entry(leader.clone()).or_default() += 1;
-            }
-        }
-        let mut winner = most(&votes);
-        // This Sentinel votes for the candidate with the most votes, or else for itself.
-        let candidate = winner.as_ref().map_or(&self.my_id, |(name, _)| name).clone();
-        let (vote, vote_epoch) = self.vote(epoch, &candidate, context);
-        if let Some(vote) = vote.filter(|_| vote_epoch == epoch) {
-            let count = votes.entry(vote.clone()).or_default();
-            *count += 1;
-            if winner.as_ref().is_none_or(|(_, most)| *count > *most) {
-                winner = Some((vote, *count));
-            }
-        }
-        let enough = (voters / 2 + 1).max(self.settings.quorum as usize);
-        winner.filter(|(_, count)| *count >= enough).map(|(name, _)| name)
+        votes >= self.settings.quorum as usize && votes > voters / 2
     }
-}
 
-/// Returns the candidate with the most votes. In a tie it is the first by name, and in Redis the
-/// first of a hash table.
-fn most(votes: &VecMap<String, usize>) -> Option<(String, usize)> {
-    let mut best: Option<(&String, usize)> = None;
-    for (name, count) in votes {
-        if best.is_none_or(|(_, most)| *count > most) {
-            best = Some((name, *count));
-        }
+    const fn may_vote_in(&self, epoch: u64) -> bool {
+        epoch > self.group.leader_epoch && epoch >= self.current_epoch
     }
-    best.map(|(name, count)| (name.clone(), count))
+
+    fn vote(&mut self, epoch: u64, candidate: String, context: &mut Context<'_>) {
+        debug_assert!(self.group.leader_epoch < self.current_epoch, "one vote in an epoch");
+        debug_assert!(epoch == self.current_epoch, "a vote is for the current epoch");
+        self.event("+vote-for-leader", &format!("{candidate} {epoch}"), context);
+        if candidate != self.my_id {
+            // This Sentinel holds back its own failover, so that the candidate can finish.
+            self.group.failover.started_ms = self.now_ms + self.desynchronization();
+        }
+        (self.group.leader, self.group.leader_epoch) = (Some(candidate), epoch);
+        self.is_config_changed = true;
+    }
+
+    /// The names that the peers have voted for. As in Redis, these are the votes of the current
+    /// epoch, even if the failover began in an earlier one.
+    fn peer_ballots(&self) -> impl Iterator<Item = &str> {
+        let peers = self.group.sentinels.iter().map(|sentinel| &sentinel.peer);
+        let current = peers.filter(|peer| peer.voted_epoch == self.current_epoch);
+        current.filter_map(|peer| peer.voted_for.as_deref())
+    }
+
+    /// The candidate with the most votes of peers, or this Sentinel if no peer has voted. The
+    /// smallest name wins a tie. In Redis the order of a hash table decides it.
+    fn favourite(&self) -> &str {
+        let votes = |name: &str| self.peer_ballots().filter(|ballot| *ballot == name).count();
+        self.peer_ballots().min_by_key(|&name| (Reverse(votes(name)), name)).unwrap_or(&self.my_id)
+    }
 }

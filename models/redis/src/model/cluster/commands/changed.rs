@@ -2,8 +2,8 @@
 
 use bytes::Bytes;
 
-use super::super::manual::TIMEOUT_MS;
-use super::super::{Body, Cluster, Flags, Node, NodeName, Order, SlotSet, Turn};
+use super::super::manual::Mode;
+use super::super::{Cluster, Flags, Node, NodeName, Order, SlotSet, Turn};
 use super::{integer, option, slot, unknown};
 use crate::model::address::node as node_at;
 use crate::model::commands::{error, wrong_arity};
@@ -88,38 +88,25 @@ impl Cluster {
 
     /// `CLUSTER FAILOVER [FORCE | TAKEOVER]`
     pub(super) fn fail_over(&mut self, arguments: &[Bytes], turn: Turn<'_>) -> Changed {
-        let (mut is_forced, mut takes_over) = (false, false);
-        if let Some(word) = option(arguments)? {
-            takes_over = word.eq_ignore_ascii_case(b"takeover");
-            is_forced = takes_over || word.eq_ignore_ascii_case(b"force");
-            if !is_forced {
-                return Err(SYNTAX_ERROR);
-            }
-        }
-        if self.myself.is_master() {
-            return Err(error("You should send CLUSTER FAILOVER to a replica"));
-        }
-        let Some(master) = self.myself.master.and_then(|name| self.node(name)) else {
-            return Err(error("I'm a replica but my master is unknown to me"));
+        let mode = match option(arguments)? {
+            None => Mode::Coordinated,
+            Some(word) if word.eq_ignore_ascii_case(b"force") => Mode::Force,
+            Some(word) if word.eq_ignore_ascii_case(b"takeover") => Mode::Takeover,
+            Some(_) => return Err(SYNTAX_ERROR),
         };
-        if !is_forced && (master.has_failed() || master.link.is_none()) {
-            return Err(error("Master is down or failed, please use CLUSTER FAILOVER FORCE"));
-        }
-        let name = master.name;
-        self.reset_manual();
-        self.manual.until_ms = Some(turn.now_ms + TIMEOUT_MS);
-        self.note("manual-failover", format!("to replace {}", self.shown(name)));
-        if takes_over {
-            self.bump_epoch();
-            self.replace_master(turn);
-        } else if is_forced {
-            self.manual.can_start = true;
-            self.forget_election();
-        } else {
-            let message = self.compose(Body::ManualFailoverStart, turn);
-            self.send(name, message.into());
-        }
+        let master = self.master_to_replace(mode).map_err(error)?;
+        self.replace_by_hand(master, mode, turn);
         Ok(Reply::OK)
+    }
+
+    fn master_to_replace(&self, mode: Mode) -> Result<NodeName, &'static str> {
+        let can_pause = |master: &Node| master.link.is_some() && !master.has_failed();
+        match self.my_master() {
+            _ if self.myself.is_master() => Err("You should send CLUSTER FAILOVER to a replica"),
+            Some(master) if mode != Mode::Coordinated || can_pause(master) => Ok(master.name),
+            Some(_) => Err("Master is down or failed, please use CLUSTER FAILOVER FORCE"),
+            None => Err("I'm a replica but my master is unknown to me"),
+        }
     }
 
     /// `CLUSTER BUMPEPOCH`
@@ -150,38 +137,41 @@ impl Cluster {
 
     /// `CLUSTER RESET [HARD | SOFT]`. Source: `cluster.c`, `clusterReset`.
     pub(super) fn reset(&mut self, arguments: &[Bytes], turn: Turn<'_>) -> Changed {
-        let mut is_hard = false;
-        if let Some(word) = option(arguments)? {
-            is_hard = word.eq_ignore_ascii_case(b"hard");
-            if !is_hard && !word.eq_ignore_ascii_case(b"soft") {
-                return Err(SYNTAX_ERROR);
-            }
-        }
+        let is_hard = match option(arguments)? {
+            None => false,
+            Some(word) if word.eq_ignore_ascii_case(b"soft") => false,
+            Some(word) if word.eq_ignore_ascii_case(b"hard") => true,
+            Some(_) => return Err(SYNTAX_ERROR),
+        };
         if self.myself.is_master() && !turn.facts.keys.is_empty() {
             return Err(error("CLUSTER RESET can't be called with master nodes containing keys"));
         }
-        let me = self.myself.name;
-        if self.myself.is_replica() {
-            self.set_master(me);
-            self.orders.extend([Order::Lead, Order::DeleteAllKeys]);
-        }
-        self.migrating.clear();
-        self.importing.clear();
-        self.reset_manual();
-        let slots = self.myself.slots.clone();
-        self.take_slots(me, &slots);
-        for name in self.others.names() {
-            self.remove_node(name);
-        }
+        self.leave_cluster();
         if is_hard {
-            self.current_epoch = 0;
-            self.last_vote_epoch = 0;
-            self.myself.config_epoch = 0;
-            self.myself.name = NodeName::drawn(&mut self.random);
+            self.take_new_identity();
         }
         self.todo.save_and_sync();
         self.todo.update_state = true;
         Ok(Reply::OK)
+    }
+
+    /// Makes this node an empty master that knows no other node.
+    fn leave_cluster(&mut self) {
+        if self.is_replica() {
+            self.become_master();
+            self.orders.push(Order::DeleteAllKeys);
+        }
+        self.reset_manual();
+        self.take_all_slots(self.myself.name);
+        self.cancel_slot_moves();
+        for name in self.others.names() {
+            self.remove_node(name);
+        }
+    }
+
+    fn take_new_identity(&mut self) {
+        self.myself.name = NodeName::drawn(&mut self.random);
+        (self.myself.config_epoch, self.current_epoch, self.last_vote_epoch) = (0, 0, 0);
     }
 
     /// `CLUSTER SAVECONFIG`
@@ -195,8 +185,7 @@ impl Cluster {
         if !turn.facts.keys.is_empty() {
             return Err(error("DB must be empty to perform CLUSTER FLUSHSLOTS."));
         }
-        let slots = self.myself.slots.clone();
-        self.take_slots(self.myself.name, &slots);
+        self.take_all_slots(self.myself.name);
         self.todo.save_and_update_state();
         Ok(Reply::OK)
     }

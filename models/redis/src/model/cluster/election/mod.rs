@@ -8,9 +8,11 @@
 //!
 //! Source: `cluster.c`, `clusterHandleSlaveFailover`.
 
+mod candidate;
 mod rank;
 mod votes;
 
+use self::candidate::Candidacy;
 use super::gossip::Audience;
 use super::{Body, Cluster, Turn};
 use crate::model::Feature;
@@ -54,80 +56,87 @@ enum Obstacle {
     Votes,
 }
 
+/// Where a planned election is.
+#[derive(Clone, Copy)]
+enum Stage {
+    Hindered(Obstacle),
+    ReadyToAsk,
+    Won,
+}
+
 impl Cluster {
     /// Goes on with replacing the master, as far as there is reason to and it is possible now.
     pub(super) fn go_on_with_election(&mut self, turn: Turn<'_>) {
         self.todo.failover = false;
-        let now_ms = turn.now_ms;
-        let is_manual = self.manual.is_under_way() && self.manual.can_start;
-        if !self.has_reason(is_manual) {
-            self.election.obstacle = None;
-            return;
+        match self.candidacy(turn.facts) {
+            Candidacy::None => self.election.obstacle = None,
+            Candidacy::Stale => self.hindered(Obstacle::DataAge, turn),
+            Candidacy::Eligible => self.stand(turn),
         }
-        if !is_manual && self.is_too_old(turn) {
-            return self.hindered(Obstacle::DataAge, turn);
-        }
-        let age_ms = now_ms - self.election.at_ms;
-        let timeout_ms = (self.timeout_ms * TIMEOUT_TIMEOUTS).max(TIMEOUT_MIN_MS);
-        if age_ms > timeout_ms * RETRY_TIMEOUTS {
+    }
+
+    fn stand(&mut self, turn: Turn<'_>) {
+        // A new rank moves the start of the election. Its age follows only at the next call.
+        let age_ms = turn.now_ms - self.election.at_ms;
+        if age_ms > RETRY_TIMEOUTS * self.election_timeout_ms() {
             return self.plan_election(turn);
         }
         self.wait_for_rank(turn);
-        if now_ms < self.election.at_ms {
-            return self.hindered(Obstacle::Delay, turn);
+        match self.stage(age_ms, turn.now_ms) {
+            Stage::Hindered(obstacle) => self.hindered(obstacle, turn),
+            Stage::ReadyToAsk => self.ask_for_votes(turn),
+            Stage::Won => self.win_election(turn),
         }
-        if age_ms > timeout_ms {
-            return self.hindered(Obstacle::Expired, turn);
-        }
-        if !self.election.has_asked {
-            return self.ask_for_votes(turn);
-        }
-        if self.election.votes < self.majority() {
-            return self.hindered(Obstacle::Votes, turn);
-        }
-        self.note("election-won", format!("epoch {}", self.election.epoch));
-        if self.myself.config_epoch < self.election.epoch {
-            self.claim_under(self.election.epoch);
-        }
-        self.replace_master(turn);
     }
 
-    /// A replica has reason to replace its master when that has slots and has failed, or when it was
-    /// told to.
-    fn has_reason(&self, is_manual: bool) -> bool {
-        let Some(master) = self.myself.master.and_then(|name| self.node(name)) else {
-            return false;
-        };
-        let is_due = master.has_failed() && !self.settings.replica_no_failover;
-        self.myself.is_replica() && (is_manual || is_due) && !master.slots.is_empty()
+    fn stage(&self, age_ms: i64, now_ms: i64) -> Stage {
+        match self.election {
+            Election { at_ms, .. } if now_ms < at_ms => Stage::Hindered(Obstacle::Delay),
+            _ if age_ms > self.election_timeout_ms() => Stage::Hindered(Obstacle::Expired),
+            Election { has_asked: false, .. } => Stage::ReadyToAsk,
+            Election { votes, .. } if votes >= self.majority() => Stage::Won,
+            _ => Stage::Hindered(Obstacle::Votes),
+        }
     }
 
-    /// Whether the replica has been without its master for too long. The time to detect the failure
-    /// does not count.
-    fn is_too_old(&self, turn: Turn<'_>) -> bool {
-        let factor = i64::from(self.settings.replica_validity_factor);
-        let silent_s = i64::try_from(turn.facts.master_silent_s).unwrap_or(i64::MAX);
-        let silent_ms = silent_s.saturating_mul(1000);
-        let age_ms =
-            if silent_ms > self.timeout_ms { silent_ms - self.timeout_ms } else { silent_ms };
-        let ping_period_ms = i64::from(turn.facts.repl_ping_replica_period_s) * 1000;
-        factor != 0 && age_ms > ping_period_ms + self.timeout_ms * factor
+    fn election_timeout_ms(&self) -> i64 {
+        (TIMEOUT_TIMEOUTS * self.timeout_ms).max(TIMEOUT_MIN_MS)
     }
 
     fn plan_election(&mut self, turn: Turn<'_>) {
-        let now_ms = turn.now_ms;
-        self.election.at_ms = now_ms + self.draw_delay_ms(turn);
-        self.election.votes = 0;
-        self.election.has_asked = false;
-        if self.manual.is_under_way() {
-            self.election.at_ms = now_ms;
-            self.election.rank = 0;
-        }
-        self.todo.failover |= self.election.at_ms == now_ms;
-        let (delay_ms, rank) = (self.election.at_ms - now_ms, self.election.rank);
+        let drawn_ms = self.draw_delay_ms(turn);
+        // A replica that an operator has chosen lets no other go first.
+        let (delay_ms, rank) =
+            if self.manual.is_under_way() { (0, 0) } else { (drawn_ms, self.election.rank) };
+        let at_ms = turn.now_ms + delay_ms;
+        self.election = Election { at_ms, rank, votes: 0, has_asked: false, ..self.election };
+        self.todo.failover = delay_ms == 0;
         self.note("election-planned", format!("in {delay_ms} ms, rank {rank}"));
-        // The other replicas learn how far the data here reach, and count anew.
+        // The other replicas need this one's offset to find their own ranks.
         self.broadcast_pong(Audience::Shard, turn);
+    }
+
+    /// Source: `cluster.c`, `clusterRequestFailoverAuth`.
+    fn ask_for_votes(&mut self, turn: Turn<'_>) {
+        debug_assert!(self.is_replica(), "only a replica asks for votes");
+        debug_assert!(!self.election.has_asked, "a replica asks once in an election");
+        self.current_epoch += 1;
+        (self.election.epoch, self.election.has_asked) = (self.current_epoch, true);
+        self.todo.save_and_sync();
+        self.todo.update_state = true;
+        self.note("election-started", format!("epoch {}", self.current_epoch));
+        let mut request = self.compose(Body::FailoverAuthRequest, turn);
+        request.force_ack = self.manual.is_under_way();
+        self.broadcast(request);
+    }
+
+    fn win_election(&mut self, turn: Turn<'_>) {
+        let epoch = self.election.epoch;
+        self.note("election-won", format!("epoch {epoch}"));
+        if epoch > self.myself.config_epoch {
+            self.claim_under(epoch);
+        }
+        self.replace_master(turn);
     }
 
     /// Valkey forgets its last election, so that the next one need not wait for that one to time out.
@@ -147,38 +156,26 @@ impl Cluster {
         }
     }
 
-    /// Source: `cluster.c`, `clusterRequestFailoverAuth`.
-    fn ask_for_votes(&mut self, turn: Turn<'_>) {
-        debug_assert!(self.myself.is_replica(), "only a replica asks for votes");
-        debug_assert!(!self.election.has_asked, "a replica asks once in an election");
-        self.current_epoch += 1;
-        self.election.epoch = self.current_epoch;
-        self.election.has_asked = true;
-        self.note("election-started", format!("epoch {}", self.current_epoch));
-        let mut message = self.compose(Body::FailoverAuthRequest, turn);
-        message.force_ack = self.manual.is_under_way();
-        self.broadcast(message);
-        self.todo.save_and_sync();
-        self.todo.update_state = true;
-    }
-
     /// Takes the master's slots and broadcasts the change. The caller has set the epoch.
     ///
     /// Source: `cluster.c`, `clusterFailoverReplaceYourMaster`.
     pub(super) fn replace_master(&mut self, turn: Turn<'_>) {
-        let me = self.myself.name;
-        let Some(old) = self.myself.master.filter(|_| self.myself.is_replica()) else { return };
-        self.set_master(me);
-        self.orders.push(super::Order::Lead);
-        let slots = self.node(old).map(|node| node.slots.clone()).unwrap_or_default();
-        self.take_slots(old, &slots);
+        let Some(old_master) = self.myself.master.filter(|_| self.is_replica()) else { return };
+        // The role changes before the slots move, so the shard's channels keep their subscribers.
+        self.become_master();
         debug_assert!(self.myself.master.is_none(), "a promoted replica has no master");
-        self.give_slots(me, &slots);
+        let slots = self.take_all_slots(old_master);
+        self.give_slots(self.myself.name, &slots);
+        self.announce_promotion(turn);
+        self.reset_manual();
+        self.forget_election();
+    }
+
+    /// The new claim is on disk before another node hears of it.
+    fn announce_promotion(&mut self, turn: Turn<'_>) {
         self.update_state(turn);
         self.save(true);
         self.broadcast_pong(Audience::All, turn);
-        self.reset_manual();
-        self.forget_election();
     }
 
     /// Notes why it does not go on, once for each reason. Source: `cluster.c`,

@@ -22,25 +22,29 @@ impl Cluster {
         to: NodeName,
         turn: Turn<'_>,
     ) {
-        let me = self.myself.name;
-        let has_keys = turn.facts.keys.slots().contains(slot);
-        if !has_keys {
+        let only = SlotSet::range(slot..=slot);
+        let is_for_me = to == self.myself.name;
+        let ends_import = is_for_me && self.importing.contains_key(&slot);
+        let loses_last_slot = !is_for_me && self.myself.slots == only;
+
+        if let Some(owner) = self.owner(slot) {
+            self.take_slots(owner.name, &only);
+        }
+        self.give_slots(to, &only);
+        if !turn.facts.keys.slots().contains(slot) {
             self.migrating.remove(&slot);
         }
-        let slots = SlotSet::range(slot..=slot);
-        let owner = self.owner(slot).map(|node| node.name);
-        if let Some(owner) = owner {
-            self.take_slots(owner, &slots);
-        }
-        self.give_slots(to, &slots);
-        let was_last = owner == Some(me) && to != me && self.myself.slots.is_empty();
-        if was_last && self.settings.allow_replica_migration {
+        if ends_import {
+            self.importing.remove(&slot);
+            self.bump_epoch();
+            self.broadcast_pong(Audience::All, turn);
+        } else if loses_last_slot && self.settings.allow_replica_migration {
             self.follow(to);
         }
-        if to == me && self.importing.contains_key(&slot) {
-            self.bump_epoch();
-            self.importing.remove(&slot);
-            self.broadcast_pong(Audience::All, turn);
-        }
+    }
+
+    pub(in crate::model::cluster) fn cancel_slot_moves(&mut self) {
+        self.importing.clear();
+        self.migrating.clear();
     }
 }

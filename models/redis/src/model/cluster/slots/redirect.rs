@@ -7,8 +7,9 @@ use bytes::Bytes;
 use super::key_slot;
 use crate::machine::NodeId;
 use crate::model::address::{host, redis_port};
-use crate::model::cluster::Cluster;
+use crate::model::cluster::node::Node;
 use crate::model::cluster::turn::Keys;
+use crate::model::cluster::{Cluster, NodeName};
 use crate::model::resp::Reply;
 
 /// The properties of a command, apart from its keys.
@@ -56,6 +57,47 @@ pub(crate) enum Redirect {
     Unbound,
 }
 
+/// Whether a slot is moving, as this node sees it.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Transit {
+    Settled,
+    Leaving { to: NodeName },
+    Arriving,
+}
+
+/// Where the keys of a command are.
+#[derive(Clone, Copy)]
+struct Presence {
+    some_here: bool,
+    some_absent: bool,
+    /// The command names at least two different keys.
+    are_several: bool,
+}
+
+impl Presence {
+    /// Fails unless the `rest` of the keys are in the `slot` of the first.
+    fn of<'a>(
+        first: &[u8],
+        mut rest: impl Iterator<Item = &'a [u8]>,
+        slot: u16,
+        is_absent: impl Fn(&[u8]) -> bool,
+    ) -> Result<Self, Redirect> {
+        let absent = is_absent(first);
+        let start = Self { some_here: !absent, some_absent: absent, are_several: false };
+        rest.try_fold(start, |so_far, key| {
+            if key_slot(key) != slot {
+                return Err(Redirect::CrossSlot);
+            }
+            let absent = is_absent(key);
+            Ok(Self {
+                some_here: so_far.some_here || !absent,
+                some_absent: so_far.some_absent || absent,
+                are_several: so_far.are_several || key != first,
+            })
+        })
+    }
+}
+
 impl Cluster {
     /// Returns a redirection or a refusal unless this node serves `keys`. For `EXEC` they are the
     /// keys of all queued commands.
@@ -68,66 +110,52 @@ impl Cluster {
         let Some(first) = keys.next() else { return Ok(()) };
         let slot = key_slot(first);
         let owner = self.owner(slot).ok_or(Redirect::Unbound)?;
-        let is_mine = owner.name == self.myself.name;
-        let leaves_for = self.migrating.get(&slot).filter(|_| is_mine);
-        let is_coming = leaves_for.is_none() && self.importing.contains_key(&slot);
-        let is_open = (leaves_for.is_some() || is_coming) && !query.is_shard_channel;
-
-        let (mut has_several, mut missing, mut present) = (false, 0, 0);
-        let mut count = |key: &[u8]| {
-            if is_open && stored.contains(key) {
-                present += 1;
-            } else if is_open {
-                missing += 1;
-            }
-        };
-        count(first);
-        for key in keys {
-            if key != first {
-                if key_slot(key) != slot {
-                    return Err(Redirect::CrossSlot);
-                }
-                has_several = true;
-            }
-            count(key);
-        }
-
+        let transit = self.transit(slot, owner);
+        let keys_move = transit != Transit::Settled && !query.is_shard_channel;
+        let presence = Presence::of(first, keys, slot, |key| keys_move && !stored.contains(key))?;
         self.check_state(query)?;
-        if query.is_migrate && (leaves_for.is_some() || is_coming) {
-            return Ok(());
-        }
-        if let Some(target) = leaves_for
-            && missing > 0
-        {
-            let to = self.node(*target).and_then(|node| node.address);
-            return Err(if present > 0 { Redirect::TryAgain } else { Redirect::Ask { slot, to } });
-        }
-        if is_coming && query.is_asking {
-            return if has_several && missing > 0 { Err(Redirect::TryAgain) } else { Ok(()) };
-        }
-        let is_read_here = (query.is_readonly || query.is_shard_channel)
-            && !(query.writes || query.queue_writes)
-            && self.myself.is_replica()
-            && self.myself.master == Some(owner.name);
-        if is_mine || is_read_here {
-            Ok(())
-        } else {
-            Err(Redirect::Moved { slot, to: owner.address })
+        match transit {
+            Transit::Leaving { .. } | Transit::Arriving if query.is_migrate => Ok(()),
+            Transit::Leaving { to } => match presence {
+                Presence { some_absent: false, .. } => Ok(()),
+                Presence { some_here: true, .. } => Err(Redirect::TryAgain),
+                _ => Err(Redirect::Ask { slot, to: self.node(to).and_then(|node| node.address) }),
+            },
+            Transit::Arriving if query.is_asking => match presence {
+                Presence { some_absent: true, are_several: true, .. } => Err(Redirect::TryAgain),
+                _ => Ok(()),
+            },
+            _ if self.serves_for(owner, query) => Ok(()),
+            _ => Err(Redirect::Moved { slot, to: owner.address }),
         }
     }
 
-    /// Refuses a command while the cluster is down. Shard channels still work:
-    /// `cluster-allow-pubsubshard-when-down` is on by default.
-    fn check_state(&self, query: Query) -> Result<(), Redirect> {
-        if self.is_ok || query.is_shard_channel {
-            Ok(())
-        } else if !self.settings.allow_reads_when_down {
-            Err(Redirect::Down)
-        } else if query.writes {
-            Err(Redirect::DownForWrites)
-        } else {
-            Ok(())
+    fn transit(&self, slot: u16, owner: &Node) -> Transit {
+        match self.migrating.get(&slot) {
+            Some(&to) if owner.name == self.myself.name => Transit::Leaving { to },
+            _ if self.importing.contains_key(&slot) => Transit::Arriving,
+            _ => Transit::Settled,
         }
+    }
+
+    /// Shard channels work while the cluster is down, because
+    /// `cluster-allow-pubsubshard-when-down` is on by default.
+    const fn check_state(&self, query: Query) -> Result<(), Redirect> {
+        if self.is_ok || query.is_shard_channel {
+            return Ok(());
+        }
+        match (self.settings.allow_reads_when_down, query.writes) {
+            (true, false) => Ok(()),
+            (true, true) => Err(Redirect::DownForWrites),
+            (false, _) => Err(Redirect::Down),
+        }
+    }
+
+    /// A node serves its own slots. A replica also reads from its master's, if the client accepts that.
+    fn serves_for(&self, owner: &Node, query: Query) -> bool {
+        let only_reads = !query.writes && !query.queue_writes;
+        let suits_replica = only_reads && (query.is_readonly || query.is_shard_channel);
+        owner.name == self.myself.name || suits_replica && self.is_replica_of(owner.name)
     }
 }
 

@@ -5,6 +5,17 @@ use std::cmp::Reverse;
 use crate::model::sentinel::instance::Instance;
 use crate::model::sentinel::{Sentinel, period};
 
+/// The greatest age of a usable replica's last good answer to `PING`. Source of all four limits:
+/// `sentinelSelectSlave`.
+const PONG_AGE_MS: i64 = 5 * period::PING;
+
+/// The greatest age of its `INFO`. The Sentinel asks more often while the master is down.
+const INFO_AGE_MS: i64 = 3 * period::INFO;
+const INFO_AGE_WHILE_DOWN_MS: i64 = 5 * period::PING;
+
+/// It may have lost its master this many times `down_after` before the master went down.
+const LINK_DOWN_FACTOR: i64 = 10;
+
 impl Sentinel {
     /// The place of the best replica that can be relied on: by priority, then by how much of the master's
     /// stream it has, then by its run id. Source: `sentinelSelectSlave`, `compareSlavesForPromotion`.
@@ -21,18 +32,19 @@ impl Sentinel {
     }
 
     fn is_usable(&self, replica: &Instance) -> bool {
-        let now_ms = self.now_ms;
         let master = &self.group.master;
-        let down_for_ms = if master.is_down { now_ms - master.down_since_ms } else { 0 };
-        // While the master is down its replicas are asked every second.
-        let info_most_ms = if master.is_down { period::PING * 5 } else { period::INFO * 3 };
-        let link_down_most_ms =
-            down_for_ms.saturating_add(self.settings.down_after_ms().saturating_mul(10));
-        !replica.is_down
+        let (outage_ms, info_age_ms) = match master.is_down {
+            true => (self.age_ms(master.down_since_ms), INFO_AGE_WHILE_DOWN_MS),
+            false => (0, INFO_AGE_MS),
+        };
+        let lag_ms = self.settings.down_after_ms().saturating_mul(LINK_DOWN_FACTOR);
+
+        let may_be_promoted = replica.replica.priority != 0;
+        let answers = !replica.is_down
             && !replica.link.is_disconnected
-            && now_ms - replica.link.available_ms <= period::PING * 5
-            && replica.replica.priority != 0
-            && now_ms - replica.info_ms <= info_most_ms
-            && replica.replica.link_down_ms <= link_down_most_ms
+            && self.age_ms(replica.link.available_ms) <= PONG_AGE_MS;
+        let has_fresh_info = self.age_ms(replica.info_ms) <= info_age_ms;
+        let has_fresh_data = replica.replica.link_down_ms <= lag_ms.saturating_add(outage_ms);
+        may_be_promoted && answers && has_fresh_info && has_fresh_data
     }
 }
