@@ -19,7 +19,7 @@
 //!   that is still on its way to sleep misses the message, and sleeps for the rest of the lease. The
 //!   message of a reader is kept for such a thread.
 //!
-//! `scripts.rs` explains the receipt and the calls of `hsetnx`.
+//! `scripts.rs` explains the receipt, and the writes that look needless.
 //!
 //! Source: `RedissonReadLock`, `RedissonWriteLock`, `ReadLockTask.buildChunk`, `LockPubSub.onMessage`.
 
@@ -52,9 +52,10 @@ local exclusive = not free and redis.call('hget', lock, 'mode') == 'write'
 if exclusive and redis.call('hexists', lock, own_writer) == 0 then
   return life
 end
-local depth = free and 1 or tonumber(redis.call('hget', lock, holder) or 0) + 1
-redis.call('hset', lock, 'mode', exclusive and 'write' or 'read', holder, depth)
-redis.call('psetex', own_entries .. ':' .. depth, lease, 1)
+redis.call('hsetnx', lock, 'mode', 'read')
+local entry = own_entries .. ':' .. redis.call('hincrby', lock, holder, 1)
+redis.call('set', entry, 1)
+redis.call('pexpire', entry, lease)
 redis.call('pexpire', lock, math.max(life, lease))
 return nil";
 
@@ -103,18 +104,16 @@ for i = 1, #fields, 2 do
     end
   end
 end
-redis.call('hsetnx', lock, holder, depth)
+redis.call('hset', lock, holder, depth - 1)
+if depth == 1 then
+  redis.call('hdel', lock, holder)
+end
 redis.call('del', own_entries .. ':' .. depth)
 if longest == 0 and mode == 'read' then
   redis.call('del', lock)
   redis.call(publish, channel, message)
   redis.call('psetex', receipt, keep, 1)
   return 1
-end
-if depth > 1 then
-  redis.call('hset', lock, holder, depth - 1)
-else
-  redis.call('hdel', lock, holder)
 end
 if longest > 0 then
   redis.call('pexpire', lock, longest)
@@ -160,11 +159,8 @@ local own = not free and redis.call('hexists', lock, holder) == 1
 if not (free or own) then
   return life
 end
-if free then
-  redis.call('hset', lock, 'mode', 'write', holder, 1)
-else
-  redis.call('hincrby', lock, holder, 1)
-end
+redis.call('hsetnx', lock, 'mode', 'write')
+redis.call('hincrby', lock, holder, 1)
 redis.call('pexpire', lock, math.max(life, 0) + lease)
 return nil";
 
@@ -200,9 +196,9 @@ if depth > 1 then
   return 0
 end
 local also_reads = redis.call('hlen', lock) > 2
-redis.call('hsetnx', lock, holder, depth)
+redis.call('hset', lock, holder, 0)
+redis.call('hdel', lock, holder)
 if also_reads then
-  redis.call('hdel', lock, holder)
   redis.call('hset', lock, 'mode', 'read')
 else
   redis.call('del', lock)

@@ -3,9 +3,11 @@
 //! The lock is a hash with one field: the holder, and the number of its entries. Keys and arguments
 //! are in Redisson's order.
 //!
-//! A Redis that is out of memory refuses a script only if its first write could take more memory.
-//! Redisson cannot unlock then. So the scripts that unlock call `hsetnx` before they delete, although
-//! it changes nothing.
+//! Some writes look needless, such as a depth of 0 just before the lock is deleted. They have two reasons:
+//!
+//! * A fault can wait for the nth `key-set`. So each script writes each key as often as Redisson does.
+//! * Redisson cannot unlock on a Redis that is out of memory. Redis refuses a script only if its first
+//!   write could take more memory.
 
 /// Enters a lock that is free or belongs to this holder, and returns nil. Otherwise it returns the
 /// milliseconds left.
@@ -76,7 +78,7 @@ if depth > 1 then
   redis.call('psetex', receipt, keep, 0)
   return 0
 end
-redis.call('hsetnx', lock, holder, depth)
+redis.call('hset', lock, holder, 0)
 redis.call('del', lock)
 redis.call(publish, channel, message)
 redis.call('psetex', receipt, keep, 1)
@@ -106,7 +108,7 @@ if depth > 1 then
   redis.call('psetex', receipt, keep, 0)
   return 0
 end
-redis.call('hsetnx', lock, holder, depth)
+redis.call('hset', lock, holder, 0)
 redis.call('del', lock)
 redis.call('psetex', receipt, keep, 1)
 return 1";
@@ -234,7 +236,7 @@ if depth > 1 then
   return 0
 end
 if depth == 1 then
-  redis.call('hsetnx', lock, holder, depth)
+  redis.call('hset', lock, holder, 0)
   redis.call('del', lock)
 elseif redis.call('exists', lock) == 1 then
   return nil

@@ -1,6 +1,6 @@
 //! A real Redis whose clock stands still between steps, so that lifetimes are exact on any machine.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::fs::File;
 use std::process::Command;
 
@@ -29,8 +29,8 @@ pub struct Effect {
     pub reply: Reply,
     keys: Reply,
     messages: Vec<Vec<Reply>>,
-    /// `WAIT` and `WATCH` also see a write that leaves a key as it was.
-    written: BTreeSet<Bytes>,
+    /// The number of events for each key. `WAIT` and `WATCH` also see a write that leaves a key as it was.
+    written: BTreeMap<Bytes, u32>,
 }
 
 pub struct Server {
@@ -87,15 +87,15 @@ impl Server {
     }
 
     /// Returns the messages and the written keys since the last call.
-    fn heard(&mut self) -> (Vec<Vec<Reply>>, BTreeSet<Bytes>) {
-        let (mut messages, mut written) = (Vec::new(), BTreeSet::new());
+    fn heard(&mut self) -> (Vec<Vec<Reply>>, BTreeMap<Bytes, u32>) {
+        let (mut messages, mut written) = (Vec::new(), BTreeMap::new());
         self.listener.send(&words("PING"));
         loop {
             let Reply::Array(parts) = self.listener.reply() else { panic!("is no message") };
             match &parts[..] {
                 [Reply::Bulk(kind), _] if kind == "pong" => return (messages, written),
                 [_, _, Reply::Bulk(channel), _] if channel.starts_with(b"__keyspace") => {
-                    written.insert(channel.clone());
+                    *written.entry(channel.clone()).or_default() += 1;
                 }
                 _ => messages.push(parts),
             }
