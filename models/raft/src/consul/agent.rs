@@ -125,24 +125,35 @@ impl Agent {
     }
 
     pub async fn call(self: &Rc<Self>, call: Call) -> Answer {
-        let (began, count) = (self.host.mono(), self.servers.len());
-        loop {
-            let mut places = (0..count).map(|step| (self.first.get() + step) % count);
-            let is_member = |place: &usize| !self.servers[*place].has_failed.get();
-            let Some(place) = places.find(is_member) else {
-                return Answer::Failed(Failure::Unreachable);
-            };
-            self.first.set(place);
-            let answer = self.ask(place, call.clone()).await;
-            let Answer::Failed(failure) = answer else { return answer };
-            if self.first.get() == place {
-                self.first.set((place + 1) % count);
+        let deadline = self.host.mono() + RPC_HOLD_TIMEOUT;
+        while let Some(server) = self.next_live_server() {
+            match self.ask_in_turn(server, call.clone()).await {
+                Answer::Failed(failure)
+                    if self.host.mono() < deadline && call.can_retry(failure) =>
+                {
+                    self.host.work(Duration::ZERO..=RPC_HOLD_TIMEOUT / JITTER_FRACTION).await;
+                }
+                last => return last,
             }
-            if !call.can_retry(failure) || self.host.mono() >= began + RPC_HOLD_TIMEOUT {
-                return answer;
-            }
-            self.host.work(Duration::ZERO..=RPC_HOLD_TIMEOUT / JITTER_FRACTION).await;
         }
+        Answer::Failed(Failure::Unreachable)
+    }
+
+    fn next_live_server(&self) -> Option<usize> {
+        let first = self.first.get();
+        (first..self.servers.len())
+            .chain(0..first)
+            .find(|place| !self.servers[*place].has_failed.get())
+    }
+
+    /// A server keeps its turn until it fails a call. Calls that fail together pass the turn on only once.
+    async fn ask_in_turn(self: &Rc<Self>, server: usize, call: Call) -> Answer {
+        self.first.set(server);
+        let answer = self.ask(server, call).await;
+        if matches!(answer, Answer::Failed(_)) && self.first.get() == server {
+            self.first.set((server + 1) % self.servers.len());
+        }
+        answer
     }
 
     async fn ask(self: &Rc<Self>, server: usize, call: Call) -> Answer {

@@ -156,18 +156,18 @@ impl Client {
     /// Source: `RenewPeriodic`. It gives up after one TTL, although the servers wait for two.
     async fn renew(self: Rc<Self>, id: SessionId, is_wanted: Standing) {
         let ttl = self.settings.ttl;
-        let (mut wait, mut renewed) = (ttl / 2, self.host.mono());
-        while self.host.mono() <= renewed + ttl {
-            if is_wanted.lost().cuts(self.host.sleep(wait)).await.is_none() {
-                self.call(Call::Destroy(id)).await;
-                return;
-            }
-            match self.call(Call::Renew(id)).await {
-                Answer::Done(true) => (wait, renewed) = (ttl / 2, self.host.mono()),
+        let after_success = || (ttl / 2, self.host.mono() + ttl);
+        let (mut pause, mut deadline) = after_success();
+        while is_wanted.lost().cuts(self.host.sleep(pause)).await.is_some() {
+            (pause, deadline) = match self.call(Call::Renew(id)).await {
+                Answer::Done(true) => after_success(),
+                // Neither of these two ends tells the holder.
                 Answer::Done(false) => return,
-                _ => wait = AFTER_ERROR,
-            }
+                _ if self.host.mono() > deadline => return,
+                _ => (AFTER_ERROR, deadline),
+            };
         }
+        self.call(Call::Destroy(id)).await;
     }
 
     /// Source: `Lock`, with `LockTryOnce` if there is an `end`. `None` stands for an error or the end.

@@ -61,27 +61,44 @@ fn take_one(pattern: &[u8], byte: u8, case: Case) -> Option<&[u8]> {
 /// The pattern after a set, if the byte is in it or not, as `wanted`. A set that is not closed goes
 /// to the end of the pattern.
 fn take_set(mut set: &[u8], byte: u8, case: Case, wanted: bool) -> Option<&[u8]> {
-    let mut found = false;
-    loop {
+    let mut is_in_set = false;
+    while let Some((item, rest)) = SetItem::split_first(set) {
+        is_in_set |= item.holds(byte, case);
+        set = rest;
+    }
+    (is_in_set == wanted).then_some(set.strip_prefix(b"]").unwrap_or(set))
+}
+
+#[derive(Clone, Copy)]
+enum SetItem {
+    Plain(u8),
+    Escaped(u8),
+    /// The two ends, in any order.
+    Range(i8, i8),
+}
+
+impl SetItem {
+    /// The next item and the pattern behind it. `None` at the end of the set.
+    const fn split_first(set: &[u8]) -> Option<(Self, &[u8])> {
         match set {
-            // Redis compares an escaped byte as it is, whatever the case.
-            [b'\\', literal, rest @ ..] => {
-                found |= *literal == byte;
-                set = rest;
-            }
-            [b']', rest @ ..] => return (found == wanted).then_some(rest),
-            [] => return (found == wanted).then_some(set),
+            [] | [b']', ..] => None,
+            [b'\\', byte, rest @ ..] => Some((Self::Escaped(*byte), rest)),
             [one, b'-', other, rest @ ..] => {
-                // The ends change places before their case is ignored, as in Redis.
-                let (one, other) = (one.cast_signed(), other.cast_signed());
-                let (low, high) = (one.min(other), one.max(other));
-                let range = folded(low, case)..=folded(high, case);
-                found |= range.contains(&folded(byte.cast_signed(), case));
-                set = rest;
+                Some((Self::Range(one.cast_signed(), other.cast_signed()), rest))
             }
-            [literal, rest @ ..] => {
-                found |= is_same(*literal, byte, case);
-                set = rest;
+            [byte, rest @ ..] => Some((Self::Plain(*byte), rest)),
+        }
+    }
+
+    fn holds(self, byte: u8, case: Case) -> bool {
+        match self {
+            Self::Plain(own) => is_same(own, byte, case),
+            // Redis never ignores the case of an escaped byte in a set.
+            Self::Escaped(own) => own == byte,
+            // Redis orders the ends before it folds them, so a range can be empty.
+            Self::Range(one, other) => {
+                let range = folded(one.min(other), case)..=folded(one.max(other), case);
+                range.contains(&folded(byte.cast_signed(), case))
             }
         }
     }

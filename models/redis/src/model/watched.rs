@@ -28,6 +28,15 @@ pub(crate) struct Exchange {
     pub(crate) is_over: bool,
 }
 
+impl Exchange {
+    /// A watcher misses the exchange only if the key has no live value before it, and none after it.
+    const fn is_noticed_by(self, watcher: &Watcher) -> bool {
+        let was_live = self.was_there && !watcher.expired;
+        let is_live = self.is_there && !self.is_over;
+        was_live || is_live
+    }
+}
+
 /// The keys that are watched, and the connections whose transaction will fail.
 #[derive(Debug, Default)]
 pub(crate) struct Watched {
@@ -74,22 +83,19 @@ impl Watched {
     ///
     /// Source: `multi.c`, `touchAllWatchedKeysInDb`.
     pub(crate) fn exchange(&mut self, database: Database, exchange: impl Fn(&[u8]) -> Exchange) {
-        let mut touched = Vec::new();
-        for ((_, key), watchers) in self.keys.iter_mut().filter(|((one, _), _)| *one == database) {
-            let Exchange { was_there, is_there, is_over } = exchange(key);
-            if !was_there && !is_there {
-                continue;
-            }
+        let mut failing = Vec::new();
+        for ((_, key), watchers) in self.keys.iter_mut().filter(|((of, _), _)| *of == database) {
+            let change = exchange(key);
             for watcher in watchers {
-                match watcher.expired {
-                    true if !is_there => watcher.expired = false,
-                    true if is_over => {}
-                    false if !was_there && is_over => watcher.expired = true,
-                    _ => touched.push(watcher.connection),
+                if change.is_noticed_by(watcher) {
+                    failing.push(watcher.connection);
+                } else if change.was_there || change.is_there {
+                    // A key that comes unnoticed has expired already.
+                    watcher.expired = change.is_there;
                 }
             }
         }
-        self.changed_for(touched);
+        self.changed_for(failing);
     }
 
     /// The transactions of these connections will fail.

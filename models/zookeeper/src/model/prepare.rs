@@ -12,7 +12,7 @@ use super::txn::Txn;
 /// A node as a transaction that is not carried out yet will leave it. Source:
 /// `ZooKeeperServer.java`, `ChangeRecord`.
 #[derive(Clone, Debug)]
-struct ChangeRecord {
+struct PlannedNode {
     zxid: Zxid,
     path: Path,
     /// `None` when it will be gone.
@@ -20,12 +20,34 @@ struct ChangeRecord {
     children: usize,
 }
 
+impl PlannedNode {
+    fn is_ephemeral(&self) -> bool {
+        self.stat.is_some_and(|stat| stat.ephemeral_owner != SessionId::NONE)
+    }
+
+    /// How many children it has ever had. This is the number of its next sequential child.
+    fn creations(&self) -> i32 {
+        self.stat.map_or(0, |stat| stat.creations)
+    }
+
+    fn with_child_added(self, zxid: Zxid) -> Self {
+        let creations = self.creations().wrapping_add(1);
+        let stat = self.stat.map(|stat| Persisted { pzxid: zxid, creations, ..stat });
+        Self { zxid, stat, children: self.children + 1, ..self }
+    }
+
+    fn with_child_removed(self, zxid: Zxid) -> Self {
+        let stat = self.stat.map(|stat| Persisted { pzxid: zxid, ..stat });
+        Self { zxid, stat, children: self.children.saturating_sub(1), ..self }
+    }
+}
+
 /// The changes that are proposed and not applied: `outstandingChanges`.
 #[derive(Debug, Default)]
 pub(super) struct Outstanding {
-    changes: VecDeque<ChangeRecord>,
+    changes: VecDeque<PlannedNode>,
     /// The last of each path.
-    by_path: BTreeMap<Path, ChangeRecord>,
+    by_path: BTreeMap<Path, PlannedNode>,
 }
 
 /// The session, the zxid and the time of a request.
@@ -41,52 +63,54 @@ pub(super) struct Request {
 impl Outstanding {
     /// The transaction that a request makes. One that is refused makes [`Txn::Error`].
     pub(super) fn prepare(&mut self, tree: &DataTree, request: &Request, op: &Op) -> Txn {
-        let Op::Multi(parts) = op else {
-            return self.part(tree, request, op).unwrap_or_else(Txn::Error);
-        };
-        let mut failed = false;
-        let mut txns = Vec::with_capacity(parts.len());
-        for part in parts {
-            if failed {
-                txns.push(Txn::Error(ErrorCode::RuntimeInconsistency));
-                continue;
-            }
-            match self.part(tree, request, part) {
-                Ok(txn) => txns.push(txn),
-                Err(error) => {
-                    failed = true;
-                    self.roll_back(request.zxid);
-                    txns.push(Txn::Error(error));
-                }
-            }
+        match op {
+            Op::Multi(parts) => Txn::Multi(self.all_or_nothing(tree, request, parts)),
+            single => self.part(tree, request, single).unwrap_or_else(Txn::Error),
         }
-        Txn::Multi(txns)
+    }
+
+    /// Returns one transaction for each part. The parts behind a refused one are not judged.
+    fn all_or_nothing(&mut self, tree: &DataTree, request: &Request, parts: &[Op]) -> Vec<Txn> {
+        let mut txns = Vec::with_capacity(parts.len());
+        let verdict =
+            parts.iter().try_for_each(|op| self.part(tree, request, op).map(|txn| txns.push(txn)));
+        if let Err(refusal) = verdict {
+            self.roll_back(request.zxid);
+            txns.push(Txn::Error(refusal));
+            txns.resize(parts.len(), Txn::Error(ErrorCode::RuntimeInconsistency));
+        }
+        txns
     }
 
     /// Returns the transaction that closes a session. It names the session's nodes as they will be
     /// after the outstanding changes.
     pub(super) fn close_session(&mut self, tree: &DataTree, session: SessionId, zxid: Zxid) -> Txn {
-        let mut paths = tree.ephemerals(session);
-        for change in &self.changes {
-            match change.stat {
-                None => {
-                    paths.remove(&change.path);
-                }
-                Some(stat) if stat.ephemeral_owner == session => {
-                    paths.insert(change.path.clone());
-                }
-                Some(_) => {}
-            }
-        }
+        let paths = self.owned_by(tree, session);
         for path in &paths {
-            if let Some(mut parent) = path::parent(path).and_then(|at| self.find(tree, at)) {
-                parent.stat = parent.stat.map(|stat| Persisted { pzxid: zxid, ..stat });
-                parent.children = parent.children.saturating_sub(1);
-                self.add(ChangeRecord { zxid, ..parent });
-            }
-            self.add(ChangeRecord { zxid, path: path.clone(), stat: None, children: 0 });
+            let parent = path::parent(path).and_then(|parent| self.find(tree, parent));
+            self.plan_removal(path, parent, zxid);
         }
-        Txn::CloseSession { paths: paths.into_iter().collect() }
+        Txn::CloseSession { paths }
+    }
+
+    /// The paths that a session will own, in ascending order.
+    fn owned_by(&self, tree: &DataTree, session: SessionId) -> Vec<Path> {
+        let mut owned = tree.ephemerals(session);
+        for PlannedNode { path, stat, .. } in &self.changes {
+            match stat {
+                Some(stat) if stat.ephemeral_owner != session => continue,
+                Some(_) => owned.insert(path.clone()),
+                None => owned.remove(path),
+            };
+        }
+        owned.into_iter().collect()
+    }
+
+    fn plan_removal(&mut self, path: &Path, parent: Option<PlannedNode>, zxid: Zxid) {
+        self.add(PlannedNode { zxid, path: path.clone(), stat: None, children: 0 });
+        if let Some(parent) = parent {
+            self.add(parent.with_child_removed(zxid));
+        }
     }
 
     pub(super) fn applied(&mut self, zxid: Zxid) {
@@ -129,7 +153,7 @@ impl Outstanding {
                     mtime_ms: request.time_ms,
                     ..stat
                 });
-                self.add(ChangeRecord { zxid: request.zxid, stat, ..record });
+                self.add(PlannedNode { zxid: request.zxid, stat, ..record });
                 Ok(Txn::SetData { path: path.clone(), data: data.clone(), version })
             }
             Op::Check { path, version } => {
@@ -150,35 +174,36 @@ impl Outstanding {
         path: &Path,
         mode: CreateMode,
     ) -> Result<(Path, i32), ErrorCode> {
-        let parent = path::parent(path).ok_or(ErrorCode::BadArguments)?;
-        let parent = self.find(tree, parent).ok_or(ErrorCode::NoNode)?;
-        let parent_stat = parent.stat.ok_or(ErrorCode::NoNode)?;
-        let path = if mode.sequential {
-            Path::from(format!("{path}{:010}", parent_stat.creations))
-        } else {
-            path.clone()
+        let parent = self.parent_of(tree, path)?;
+        let path = match mode.sequential {
+            true => Path::from(format!("{path}{:010}", parent.creations())),
+            false => path.clone(),
         };
-        if !path::is_valid(&path) {
-            return Err(ErrorCode::BadArguments);
-        }
-        if self.find(tree, &path).is_some() {
-            return Err(ErrorCode::NodeExists);
-        }
-        if parent_stat.ephemeral_owner != SessionId::NONE {
-            return Err(ErrorCode::NoChildrenForEphemerals);
-        }
-        let zxid = request.zxid;
-        let creations = parent_stat.creations.wrapping_add(1);
-        let owner = if mode.ephemeral { request.session } else { SessionId::NONE };
-        self.add(ChangeRecord {
-            zxid,
-            stat: Some(Persisted { creations, pzxid: zxid, ..parent_stat }),
-            children: parent.children + 1,
-            ..parent
-        });
-        let stat = Some(Persisted::of_new(zxid, request.time_ms, owner));
-        self.add(ChangeRecord { zxid, path: path.clone(), stat, children: 0 });
+        self.check_place(tree, &parent, &path)?;
+
+        let Request { zxid, time_ms, session, .. } = *request;
+        let owner = if mode.ephemeral { session } else { SessionId::NONE };
+        let stat = Some(Persisted::of_new(zxid, time_ms, owner));
+        let parent = parent.with_child_added(zxid);
+        let creations = parent.creations();
+        self.add(PlannedNode { zxid, path: path.clone(), stat, children: 0 });
+        self.add(parent);
         Ok((path, creations))
+    }
+
+    /// Whether a new node can have this path. The order decides which of several errors a client sees.
+    fn check_place(
+        &self,
+        tree: &DataTree,
+        parent: &PlannedNode,
+        path: &str,
+    ) -> Result<(), ErrorCode> {
+        match self.find(tree, path) {
+            _ if !path::is_valid(path) => Err(ErrorCode::BadArguments),
+            Some(_) => Err(ErrorCode::NodeExists),
+            None if parent.is_ephemeral() => Err(ErrorCode::NoChildrenForEphemerals),
+            None => Ok(()),
+        }
     }
 
     fn delete(
@@ -188,23 +213,22 @@ impl Outstanding {
         path: &Path,
         version: i32,
     ) -> Result<(), ErrorCode> {
-        let parent = path::parent(path).filter(|_| !is_special(path) && !path.contains('\0'));
-        let parent = self.find(tree, parent.ok_or(ErrorCode::BadArguments)?);
-        let parent = parent.ok_or(ErrorCode::NoNode)?;
-        let record = self.find(tree, path).ok_or(ErrorCode::NoNode)?;
-        next_version(&record, version)?;
-        if record.children > 0 {
+        if is_special(path) || path.contains('\0') {
+            return Err(ErrorCode::BadArguments);
+        }
+        let parent = self.parent_of(tree, path)?;
+        let node = self.find(tree, path).ok_or(ErrorCode::NoNode)?;
+        next_version(&node, version)?;
+        if node.children > 0 {
             return Err(ErrorCode::NotEmpty);
         }
-        let zxid = request.zxid;
-        self.add(ChangeRecord {
-            zxid,
-            stat: parent.stat.map(|stat| Persisted { pzxid: zxid, ..stat }),
-            children: parent.children.saturating_sub(1),
-            ..parent
-        });
-        self.add(ChangeRecord { zxid, stat: None, ..record });
+        self.plan_removal(path, Some(parent), request.zxid);
         Ok(())
+    }
+
+    fn parent_of(&self, tree: &DataTree, path: &str) -> Result<PlannedNode, ErrorCode> {
+        let parent = path::parent(path).ok_or(ErrorCode::BadArguments)?;
+        self.find(tree, parent).ok_or(ErrorCode::NoNode)
     }
 
     /// A node that is there and has that version, and its next version.
@@ -213,7 +237,7 @@ impl Outstanding {
         tree: &DataTree,
         path: &Path,
         version: i32,
-    ) -> Result<(ChangeRecord, i32), ErrorCode> {
+    ) -> Result<(PlannedNode, i32), ErrorCode> {
         if !path::is_valid(path) {
             return Err(ErrorCode::BadArguments);
         }
@@ -223,16 +247,16 @@ impl Outstanding {
     }
 
     /// A node as it will be, if it will be there. Source: `getRecordForPath`.
-    fn find(&self, tree: &DataTree, path: &str) -> Option<ChangeRecord> {
+    fn find(&self, tree: &DataTree, path: &str) -> Option<PlannedNode> {
         if let Some(change) = self.by_path.get(path) {
             return change.stat.is_some().then(|| change.clone());
         }
         let node = tree.node(path)?;
         let (stat, children) = (Some(node.stat), node.children.len());
-        Some(ChangeRecord { zxid: Zxid::default(), path: Path::from(path), stat, children })
+        Some(PlannedNode { zxid: Zxid::default(), path: Path::from(path), stat, children })
     }
 
-    fn add(&mut self, change: ChangeRecord) {
+    fn add(&mut self, change: PlannedNode) {
         debug_assert!(
             self.changes.back().is_none_or(|last| last.zxid <= change.zxid),
             "outstanding changes are in the order of their zxids"
@@ -243,7 +267,7 @@ impl Outstanding {
 }
 
 /// Source: `checkAndIncVersion`.
-fn next_version(record: &ChangeRecord, expected: i32) -> Result<i32, ErrorCode> {
+fn next_version(record: &PlannedNode, expected: i32) -> Result<i32, ErrorCode> {
     let current = record.stat.map_or(0, |stat| stat.version);
     if expected != -1 && expected != current {
         return Err(ErrorCode::BadVersion);

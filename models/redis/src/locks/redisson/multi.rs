@@ -43,6 +43,7 @@ use crate::locks::{Grant, Lock};
 use crate::machine::NodeId;
 use crate::note::{Name, ReleaseOutcome};
 use crate::process::Host;
+use crate::time::Wall;
 
 /// How long a try waits for each lock. Source: `lockInterruptibly`: `locks.size() * 1500`.
 const WAIT_FOR_EACH: Duration = Duration::from_millis(1_500);
@@ -68,6 +69,22 @@ impl Needs {
             Self::Majority => locks - (locks / 2 + 1),
         }
     }
+}
+
+/// How one pass over the locks ends.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Pass {
+    Succeeded,
+    /// More locks were refused than the client can spare.
+    Refused,
+    TooLate,
+}
+
+/// The grants of one pass over the locks.
+#[derive(Default)]
+struct Granted {
+    places: Vec<usize>,
+    latest: Option<Grant>,
 }
 
 /// One thread's lock on several servers.
@@ -141,14 +158,14 @@ impl RedissonMultiLock {
 
     /// How long the next try may take, in whole milliseconds. Source: `lockInterruptibly`.
     fn time_for_a_try(&self, lease: Option<Duration>) -> Duration {
-        let base =
+        let for_all =
             WAIT_FOR_EACH.saturating_mul(u32::try_from(self.locks.len()).unwrap_or(u32::MAX));
-        let Some(lease) = lease else { return base };
-        let (least, most) = if lease <= base { (lease / 2, lease) } else { (base, lease) };
-        let (least, most) = (least.as_millis() as u64, most.as_millis() as u64);
-        // `ThreadLocalRandom.nextLong` does not give its second bound.
-        let most = most.saturating_sub(1).max(least);
-        Duration::from_millis(self.host.random(|random| random.range(least..=most)))
+        let Some(lease) = lease else { return for_all };
+        let least = if lease > for_all { for_all } else { lease / 2 };
+        // `ThreadLocalRandom.nextLong` excludes its upper bound.
+        let most = lease.saturating_sub(Duration::from_millis(1)).max(least);
+        let range_ms = least.as_millis() as u64..=most.as_millis() as u64;
+        Duration::from_millis(self.host.random(|random| random.range(range_ms)))
     }
 
     /// A try: the grant of the lock that completed it, if it was in time. Source: `tryLock`.
@@ -157,52 +174,75 @@ impl RedissonMultiLock {
         wait: Duration,
         lease: Option<Duration>,
     ) -> Result<Option<Grant>, Failure> {
-        let end = self.host.wall() + wait;
-        let number = self.locks.len();
-        let wait_for_each = match self.needs {
-            Needs::All => wait,
-            Needs::Majority => share(wait, number),
+        let Some(Granted { places, latest: Some(mut grant) }) = self.gather(wait).await else {
+            return Ok(None);
         };
-        let spares = self.needs.spares(number);
-        let (mut to_spare, mut granted, mut place) = (spares, Vec::new(), 0);
-        let mut last = None;
-        while place < number {
-            let left = end.saturating_since(self.host.wall());
-            match self.ask(place, wait_for_each.min(left), wait).await {
-                Some(grant) => {
-                    granted.push(place);
-                    last = Some(grant);
-                    place += 1;
-                }
-                None if number - granted.len() == spares => break,
-                None if to_spare > 0 => {
-                    to_spare -= 1;
-                    place += 1;
-                }
-                None => {
-                    self.give_back(&std::mem::take(&mut granted)).await;
-                    (to_spare, place) = (spares, 0);
-                }
+        grant.reentered = self.entered > 0;
+        if let Some((on_servers, passed)) = lease.zip(self.settings.lease) {
+            // The caller knows only the lease that it has passed.
+            grant.valid_until = Some(self.host.mono() + passed);
+            self.set_lease(&places, on_servers).await?;
+        }
+        Ok(Some(grant))
+    }
+
+    /// Makes passes until one succeeds or the time is over. No grant outlasts a failed pass.
+    async fn gather(&mut self, wait: Duration) -> Option<Granted> {
+        let end = self.host.wall() + wait;
+        loop {
+            let (verdict, granted) = self.pass(wait, end).await;
+            if verdict == Pass::Succeeded {
+                return Some(granted);
             }
-            if self.host.wall() >= end {
-                self.give_back(&granted).await;
-                return Ok(None);
+            self.give_back(&granted.places).await;
+            if verdict == Pass::TooLate || self.time_left(end).is_zero() {
+                return None;
             }
         }
-        let Some(grant) = last else { return Ok(None) };
-        let grant = Grant { reentered: self.entered > 0, ..grant };
-        // The caller knows only the lease that it has passed.
-        let Some((lease, passed)) = lease.zip(self.settings.lease) else { return Ok(Some(grant)) };
-        let set_at = self.host.mono();
-        let asked = self.locks.iter().enumerate().filter(|(place, _)| granted.contains(place));
-        let all_succeed = Cell::new(Ok(()));
-        let send_and_forget = async |lock: &RLock| {
-            if let Err(failure) = lock.expire(lease).await {
-                all_succeed.set(Err(failure));
-            }
+    }
+
+    /// Asks for the locks in turn. It goes on beyond a majority for as long as they are granted.
+    async fn pass(&mut self, wait: Duration, end: Wall) -> (Pass, Granted) {
+        let locks = self.locks.len();
+        let for_each = match self.needs {
+            Needs::All => wait,
+            Needs::Majority => share(wait, locks),
         };
-        all(asked.map(|(_, lock)| send_and_forget(lock))).await;
-        all_succeed.get().map(|()| Some(grant.valid_until(set_at + passed)))
+        let mut granted = Granted::default();
+        for place in 0..locks {
+            let (grants, spares) = (granted.places.len(), self.needs.spares(locks));
+            let (has_just_enough, has_no_spare) =
+                (grants == locks - spares, place - grants == spares);
+            match self.ask(place, for_each.min(self.time_left(end)), wait).await {
+                Some(grant) => {
+                    granted.places.push(place);
+                    granted.latest = Some(grant);
+                }
+                None if has_no_spare => return (Pass::Refused, granted),
+                // This is the only success that can come after the end of the try.
+                None if has_just_enough => break,
+                None => {}
+            }
+            if self.time_left(end).is_zero() {
+                return (Pass::TooLate, granted);
+            }
+        }
+        (Pass::Succeeded, granted)
+    }
+
+    fn time_left(&self, end: Wall) -> Duration {
+        end.saturating_since(self.host.wall())
+    }
+
+    /// Sets the lease of some locks, all at once. They stay held even if that fails.
+    async fn set_lease(&self, places: &[usize], lease: Duration) -> Result<(), Failure> {
+        let outcome = Cell::new(Ok(()));
+        let expire = async |lock: &RLock| {
+            let expired = lock.expire(lease).await;
+            outcome.set(outcome.get().and(expired));
+        };
+        all(places.iter().map(|place| expire(&self.locks[*place]))).await;
+        outcome.get()
     }
 
     /// Asks for one of the locks; one that does not answer is given back.

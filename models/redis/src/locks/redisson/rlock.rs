@@ -22,7 +22,7 @@ use super::commands::{Answer, Commands, Failure, Resend};
 use super::fair::{FairLockSettings, Queue};
 use super::read_write::{self, Reader};
 use super::renewal::Renewal;
-use super::wakeups::Wakeups;
+use super::wakeups::{Waiting, Wakeups};
 use super::{RedissonSettings, Retries, Subscriptions, prefixed, scripts};
 use crate::locks::{Grant, Lock, Origin};
 use crate::model::client::{Address, Script, ScriptCall};
@@ -283,24 +283,32 @@ impl RLock {
 
     async fn try_within(&mut self, wait: Duration) -> Result<Option<Grant>, Failure> {
         let end = self.host.wall() + wait;
-        if let Tried::Granted(grant) = self.try_acquire().await? {
-            return Ok(Some(grant));
+        match self.try_acquire().await? {
+            Tried::Granted(grant) => Ok(Some(grant)),
+            Tried::Taken(_) => self.contend_until(end).await,
         }
-        let Some(left) = self.time_until(end) else { return Ok(None) };
-        let Ok(Ok(waiting)) = self.host.timeout(left, self.wakeups.subscribe()).await else {
-            return Ok(None);
-        };
+    }
+
+    /// Waits for a lock that is taken. The client tries before its first pause, because it cannot hear of a
+    /// release that came before its subscription.
+    async fn contend_until(&mut self, end: Wall) -> Result<Option<Grant>, Failure> {
+        let Some(waiting) = self.subscribe_before(end).await else { return Ok(None) };
         while self.time_until(end).is_some() {
-            let time_left = match self.try_acquire().await {
-                Ok(Tried::Granted(grant)) => return Ok(Some(grant)),
-                Ok(Tried::Taken(time_left)) => time_left,
-                Err(Failure::NoAnswer) => return Ok(None),
-                Err(failure) => return Err(failure),
+            let tried = self.try_acquire().await;
+            let pause = match (tried, self.time_until(end)) {
+                (Ok(Tried::Granted(grant)), _) => return Ok(Some(grant)),
+                // No message announces the end of a lease.
+                (Ok(Tried::Taken(lease)), Some(left)) => lease.unwrap_or(left).min(left),
+                (Ok(Tried::Taken(_)), None) | (Err(Failure::NoAnswer), _) => break,
+                (Err(failure), _) => return Err(failure),
             };
-            let Some(left) = self.time_until(end) else { return Ok(None) };
-            waiting.wake_up(Some(time_left.map_or(left, |time_left| time_left.min(left)))).await;
+            waiting.wake_up(Some(pause)).await;
         }
         Ok(None)
+    }
+
+    async fn subscribe_before(&self, end: Wall) -> Option<Waiting> {
+        self.host.timeout(self.time_until(end)?, self.wakeups.subscribe()).await.ok()?.ok()
     }
 
     /// Returns the time until `end` on this host's clock, or `None` if it has passed.
@@ -408,20 +416,23 @@ impl RLock {
     /// Source: `RedissonBaseLock.unlockInnerAsync`.
     async fn leave(&self, request: &str) -> Result<Option<i64>, Failure> {
         let latch = Bytes::from([&self.latches[..], b":", request.as_bytes()].concat());
+        let call = self.unlock_call(latch.clone(), millis(self.time_for_all_retries()));
+        let Answer { reply, .. } = self.commands.eval(&call, Resend::Never).await?;
+        self.delete_in_background(latch);
+        Ok(if let Reply::Int(answer) = reply { Some(answer) } else { None })
+    }
+
+    /// The server keeps an answer for so long, so that a repeated request does not leave the lock twice.
+    fn time_for_all_retries(&self) -> Duration {
         let attempts = self.commands.retry_attempts();
-        let answer_kept = (self.settings.timeout + self.commands.retry_delay(attempts))
-            .saturating_mul(attempts)
-            .max(Duration::from_millis(1));
-        let script = self.unlock_call(latch.clone(), millis(answer_kept));
-        let answer = self.commands.eval(&script, Resend::Never).await?;
-        let commands = self.commands.clone();
-        self.host.spawn(async move {
-            commands.send_and_forget(&[Bytes::from_static(b"DEL"), latch]).await;
-        });
-        Ok(match answer.reply {
-            Reply::Int(left) => Some(left),
-            _ => None,
-        })
+        let for_each = self.commands.retry_delay(attempts).saturating_add(self.settings.timeout);
+        // Redis refuses an expiry of zero.
+        for_each.saturating_mul(attempts).max(Duration::from_millis(1))
+    }
+
+    fn delete_in_background(&self, key: Bytes) {
+        let (commands, delete) = (Rc::clone(&self.commands), [Bytes::from_static(b"DEL"), key]);
+        self.host.spawn(async move { commands.send_and_forget(&delete).await });
     }
 
     fn unlock_call(&self, latch: Bytes, answer_kept: Bytes) -> ScriptCall {

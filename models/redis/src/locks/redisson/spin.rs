@@ -139,8 +139,8 @@ struct BackOff {
     next_ms: u64,
     max_ms: u64,
     multiplier: u64,
-    /// How often it has waited for less than the longest time.
-    fails: u64,
+    /// The most that chance adds to the next wait. It grows, so that waiting clients drift apart.
+    max_jitter_ms: u64,
 }
 
 impl BackOff {
@@ -149,19 +149,24 @@ impl BackOff {
             next_ms: settings.initial_delay.as_millis() as u64,
             max_ms: settings.max_delay.as_millis() as u64,
             multiplier: u64::from(settings.multiplier),
-            fails: 0,
+            max_jitter_ms: 0,
         }
     }
 
     /// Source: `ExponentialBackOffPolicy.getNextSleepPeriod`.
     fn next(&mut self, host: &Host) -> Duration {
-        let sleep_ms = self.next_ms;
-        if sleep_ms != self.max_ms {
-            let jitter_ms = host.random(|random| random.range(0..=self.fails));
-            self.fails += 1;
-            let longer_ms = sleep_ms.saturating_mul(self.multiplier).saturating_add(jitter_ms);
-            self.next_ms = longer_ms.min(self.max_ms);
+        let wait = Duration::from_millis(self.next_ms);
+        let has_levelled_off = self.next_ms == self.max_ms;
+        if !has_levelled_off {
+            self.grow(host);
         }
-        Duration::from_millis(sleep_ms)
+        wait
+    }
+
+    fn grow(&mut self, host: &Host) {
+        let jitter_ms = host.random(|random| random.range(0..=self.max_jitter_ms));
+        let grown_ms = self.next_ms.saturating_mul(self.multiplier).saturating_add(jitter_ms);
+        self.next_ms = grown_ms.min(self.max_ms);
+        self.max_jitter_ms += 1;
     }
 }

@@ -113,17 +113,24 @@ impl Sessions {
     /// Makes the server a master. It continues its history under a new id, so its replicas must
     /// reconnect. Source: `replicationUnsetMaster`.
     pub(in crate::model) fn stop_following(&mut self, engine: &mut Engine) {
-        let Some(master) = self.replication.master.take() else { return };
-        if let Some(connection) = master.connection() {
+        let Some(former) = self.replication.master.take() else { return };
+        if let Some(connection) = former.connection() {
             self.replication.close(connection);
         }
-        self.replication.identity.shift(self.replication.offset);
         self.disconnect_replicas(engine);
-        self.replication.forget_selection();
-        self.replication.without_replicas_since_s = seconds(self.clock.wall).cast_signed();
-        self.notes.push(Note::Promoted);
+        self.begin_own_stream();
         self.direct_propagation(engine);
         self.count_good_replicas(engine);
+        self.notes.push(Note::Promoted);
+    }
+
+    /// The former master may still write under the old id, so that id is valid only up to the present offset.
+    fn begin_own_stream(&mut self) {
+        let replication = &mut self.replication;
+        // The replicas get the backlog's whole time to live to come back.
+        replication.without_replicas_since_s = seconds(self.clock.wall).cast_signed();
+        replication.forget_selection();
+        replication.identity.shift(replication.offset);
     }
 
     /// The cron of a replica: it drops a silent master, reconnects, and acknowledges its offset.

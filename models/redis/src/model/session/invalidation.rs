@@ -99,22 +99,29 @@ impl Sessions {
 
     /// Source: `sendTrackingMessage`.
     fn send_invalidation(&mut self, at: usize, keys: Reply) {
-        let word = |word: &'static str| Reply::Bulk(Bytes::from_static(word.as_bytes()));
-        let Some(redirect) = self.tracking(at).map(|it| it.redirect) else { return };
-        let Some(to) = (if redirect == 0 { Some(at) } else { self.with_id(redirect) }) else {
-            if let Some(tracking) = &mut self.list[at].tracking {
-                tracking.is_broken = true;
+        let Some(&Tracking { redirect, .. }) = self.tracking(at) else { return };
+        let is_redirected = redirect != 0;
+        let receiver = if is_redirected { self.with_id(redirect) } else { Some(at) };
+        let Some(receiver) = receiver else { return self.report_broken_redirect(at) };
+        let session = &self.list[receiver];
+        let message = match session.protocol {
+            Protocol::Resp3 => vec![bulk("invalidate"), keys],
+            // In RESP2, only a subscriber expects a message that is not a reply.
+            Protocol::Resp2 if is_redirected && session.is_subscriber() => {
+                vec![bulk("message"), bulk("__redis__:invalidate"), keys]
             }
-            if self.list[at].protocol == Protocol::Resp3 {
-                let message = vec![word("tracking-redir-broken"), Reply::Int(redirect)];
-                self.push(at, Reply::Array(message));
-            }
-            return;
+            Protocol::Resp2 => return,
         };
-        if self.list[to].protocol == Protocol::Resp3 {
-            self.push(to, Reply::Array(vec![word("invalidate"), keys]));
-        } else if redirect != 0 && self.list[to].is_subscriber() {
-            self.push(to, Reply::Array(vec![word("message"), word("__redis__:invalidate"), keys]));
+        self.push(receiver, Reply::Array(message));
+    }
+
+    /// The receiver of a client's messages is gone. Only RESP3 can tell the client that its cache is stale.
+    fn report_broken_redirect(&mut self, at: usize) {
+        let Session { tracking: Some(tracking), protocol, .. } = &mut self.list[at] else { return };
+        tracking.is_broken = true;
+        if *protocol == Protocol::Resp3 {
+            let message = vec![bulk("tracking-redir-broken"), Reply::Int(tracking.redirect)];
+            self.push(at, Reply::Array(message));
         }
     }
 
@@ -138,4 +145,8 @@ impl Session {
             tracking.has_chosen = false;
         }
     }
+}
+
+const fn bulk(word: &'static str) -> Reply {
+    Reply::Bulk(Bytes::from_static(word.as_bytes()))
 }

@@ -145,40 +145,44 @@ impl Sessions {
     /// The work of replication in each second. Source: `replicationCron`, in its order.
     pub(in crate::model) fn replication_cron(&mut self, engine: &mut Engine, now: LocalClock) {
         self.clock = now;
-        let settings = self.settings().replication;
         let now_s = seconds(now.wall).cast_signed();
-        self.follow_cron(engine, settings.timeout_s);
-        let runs = self.replication.cron_runs;
-        self.replication.cron_runs += 1;
-        // It would move the offset that a replica waits for to take over.
-        let is_taken_over = self.pause.is_on()
-            && self.cluster.as_ref().is_some_and(|cluster| cluster.is_in_manual_failover());
-        if runs.is_multiple_of(u64::from(settings.ping_period_s.max(1)))
-            && !self.replication.replicas.is_empty()
-            && !is_taken_over
-        {
-            self.replication.feed_word(&word("PING"));
-        }
-        // An empty line shows a replica that waits for its copy that the master is alive.
-        self.replication.reassure_waiting();
-        let is_silent = |replica: &&Replica| {
-            replica.is_online() && now_s - replica.heard_s > i64::from(settings.timeout_s)
-        };
-        let silent = self.replication.replicas.iter().filter(is_silent);
-        let silent: Vec<ConnectionId> = silent.map(|replica| replica.connection).collect();
-        for connection in silent {
-            self.end_connection(connection, engine);
-        }
+        self.follow_cron(engine, self.settings().replication.timeout_s);
+        self.show_signs_of_life();
+        self.drop_silent_replicas(now_s, engine);
         self.forget_backlog(now_s, engine);
-        let is_waiting = |replica: &&Replica| replica.phase == Phase::Waiting;
-        let longest = self.replication.replicas.iter().filter(is_waiting);
-        let longest = longest.map(|replica| now_s - replica.asked_s).max();
-        if longest.is_some_and(|waited_s| waited_s >= i64::from(settings.sync_delay_s))
-            && !self.replication.is_copying()
-        {
+        if self.is_copy_due(now_s) {
             self.begin_copies(engine);
         }
         self.count_good_replicas(engine);
+        self.replication.cron_runs += 1;
+    }
+
+    /// Keeps the replicas of an idle master from timing out, also those that wait for a copy.
+    fn show_signs_of_life(&mut self) {
+        let period = u64::from(self.settings().replication.ping_period_s.max(1));
+        let is_ping_due = !self.replication.replicas.is_empty()
+            && self.replication.cron_runs.is_multiple_of(period);
+        // In a takeover, a ping would move the offset that the replica waits for.
+        if is_ping_due && !self.is_being_taken_over() {
+            self.replication.feed_word(&word("PING"));
+        }
+        self.replication.reassure_waiting();
+    }
+
+    fn is_being_taken_over(&self) -> bool {
+        self.pause.is_on() && self.cluster.as_ref().is_some_and(|it| it.is_in_manual_failover())
+    }
+
+    fn drop_silent_replicas(&mut self, now_s: i64, engine: &mut Engine) {
+        let timeout_s = i64::from(self.settings().replication.timeout_s);
+        self.disconnect_where(engine, |it| it.is_online() && now_s - it.heard_s > timeout_s);
+    }
+
+    /// The delay lets several replicas share one copy.
+    fn is_copy_due(&self, now_s: i64) -> bool {
+        let delay_s = i64::from(self.settings().replication.sync_delay_s);
+        let has_waited = |it: &Replica| it.phase == Phase::Waiting && now_s - it.asked_s >= delay_s;
+        !self.replication.is_copying() && self.replication.replicas.iter().any(has_waited)
     }
 
     /// Drops the backlog of a master that has long had no replica. Later writes have no offset, so
@@ -250,8 +254,12 @@ impl Sessions {
     /// Closes the connections of all replicas, so that they synchronise again. Source:
     /// `disconnectSlaves`.
     pub(super) fn disconnect_replicas(&mut self, engine: &mut Engine) {
-        let connections: Vec<ConnectionId> =
-            self.replication.replicas.iter().map(|replica| replica.connection).collect();
+        self.disconnect_where(engine, |_| true);
+    }
+
+    fn disconnect_where(&mut self, engine: &mut Engine, has_to_go: impl Fn(&Replica) -> bool) {
+        let going = self.replication.replicas.iter().filter(|replica| has_to_go(replica));
+        let connections: Vec<ConnectionId> = going.map(|replica| replica.connection).collect();
         for connection in connections {
             self.end_connection(connection, engine);
         }

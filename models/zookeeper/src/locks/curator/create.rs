@@ -26,7 +26,7 @@ impl Own {
 }
 
 /// Creates a node below the parent; `None` where Curator has a `null` for its path: see [`RetryLoop::call`].
-pub(super) async fn create_the_lock(
+pub(super) async fn create_own_node(
     framework: &Framework,
     parent: &Path,
     (name, mode): (String, CreateMode),
@@ -36,7 +36,7 @@ pub(super) async fn create_the_lock(
     let prefix = protection.as_ref().map_or("", |protection| &protection.prefix);
     let path = Path::from(format!("{parent}/{prefix}{name}"));
     let unknown = Unknown(protection.as_ref());
-    let created = path_in_foreground(framework, (&path, mode), protection.as_ref()).await;
+    let created = create_with_retries(framework, (&path, mode), protection.as_ref()).await;
     if !matches!(created, Err(ErrorCode::ConnectionLoss)) {
         unknown.settle();
     }
@@ -61,35 +61,44 @@ impl Drop for Unknown<'_> {
     }
 }
 
-async fn path_in_foreground(
+async fn create_with_retries(
     framework: &Framework,
     (path, mode): (&Path, CreateMode),
     protection: Option<&Protection<'_>>,
 ) -> Result<Option<Own>, ErrorCode> {
     let retry = RetryLoop::new(framework);
-    let mut is_first = true;
-    let mut session = SessionId::NONE;
-    let call = retry.call(async || {
+    let (mut session, mut may_exist) = (SessionId::NONE, false);
+    let attempt = async || {
         if session == SessionId::NONE {
             session = framework.session();
         }
-        if !std::mem::replace(&mut is_first, false)
-            && let Some(protection) = protection
-            && let Some(found) = protection.find(&retry, &mut session).await?
-        {
-            return Ok(Own { path: found, czxid: None });
+        // A failed attempt may have lost only its answer. Without protection, its node stays in the queue.
+        let earlier = match protection {
+            Some(protection) if may_exist => protection.find(&retry, &mut session).await?,
+            _ => None,
+        };
+        may_exist = true;
+        match earlier {
+            Some(path) => Ok(Own { path, czxid: None }),
+            None => create_with_parents(framework, path, mode).await,
         }
-        match create(framework, path, mode).await {
-            Err(ErrorCode::NoNode) => {
-                // `ZKPaths.mkdirs`.
-                let (parent, _) = path.rsplit_once('/').unwrap_or_default();
-                make_path(parent, |op| framework.request(op)).await?;
-                create(framework, path, mode).await
-            }
-            created => created,
-        }
-    });
-    call.await
+    };
+    retry.call(attempt).await
+}
+
+/// Creates the parents only if the server misses them, and only once. Source: `ZKPaths.mkdirs`.
+async fn create_with_parents(
+    framework: &Framework,
+    path: &Path,
+    mode: CreateMode,
+) -> Result<Own, ErrorCode> {
+    let created = create(framework, path, mode).await;
+    if created != Err(ErrorCode::NoNode) {
+        return created;
+    }
+    let (parent, _) = path.rsplit_once('/').unwrap_or_default();
+    make_path(parent, |op| framework.request(op)).await?;
+    create(framework, path, mode).await
 }
 
 /// Creates a node with that name below the parent in the background, always with protection; `None` when the retries
@@ -181,15 +190,14 @@ impl<'a> Protection<'a> {
 
     /// Source: `CreateBuilderImpl.findNode`, `ProtectedMode.validateFoundNode`.
     fn validate(&self, names: &[Path], session: &mut SessionId) -> Option<Path> {
-        let found = names.iter().find(|name| name.starts_with(&self.prefix));
-        let found = found.map(|name| Path::from(format!("{}/{name}", self.parent)));
-        let now = self.framework.session();
-        if std::mem::replace(session, now) == now {
-            return found;
+        let creator = std::mem::replace(session, self.framework.session());
+        let name = names.iter().find(|name| name.starts_with(&self.prefix))?;
+        let node = Path::from(format!("{}/{name}", self.parent));
+        if creator == *session {
+            return Some(node);
         }
-        if let Some(path) = found {
-            deletes::in_background(self.framework, path);
-        }
+        // The node would vanish with the old session, while the client relies on it.
+        deletes::in_background(self.framework, node);
         None
     }
 }

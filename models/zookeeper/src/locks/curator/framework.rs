@@ -84,6 +84,22 @@ struct State {
     wakers: Vec<Waker>,
 }
 
+impl State {
+    /// Returns what the listener has to hear, if anything.
+    fn enter(&mut self, connection: ConnectionState, host: &Host) -> Option<ConnectionState> {
+        let news = match connection {
+            same if self.connection == Some(same) => return None,
+            ConnectionState::Reconnected if !self.has_connected => ConnectionState::Connected,
+            other => other,
+        };
+        self.connection = Some(connection);
+        self.has_connected |= news == ConnectionState::Connected;
+        self.suspension = (news == ConnectionState::Suspended)
+            .then(|| Suspension { since: host.wall(), look_at: host.mono() + self.lost_after });
+        Some(news)
+    }
+}
+
 /// A suspended connection: its age is read off the wall clock, and the next look waited for on the other one.
 struct Suspension {
     since: Wall,
@@ -168,18 +184,33 @@ impl Framework {
         .await;
     }
 
+    /// Waits for the next event, at most until that time. Returns false if no time was left to begin with.
+    /// So a wait that times out gives its caller one more look.
+    pub(super) async fn wait_unless_late(&self, until: Option<Wall>) -> bool {
+        let event = self.event_after(self.events());
+        match until.map(|until| until.saturating_since(self.host().wall())) {
+            Some(Duration::ZERO) => return false,
+            Some(left) => self.host().timeout(left, event).await.unwrap_or_default(),
+            None => event.await,
+        }
+        true
+    }
+
     /// Waits for a connection, or until the connection timeout is over. Source:
     /// `CuratorZookeeperClient.internalBlockUntilConnectedOrTimedOut`.
     pub(super) async fn block_until_connected(&self) {
-        let mut left = self.0.settings.connection_timeout;
-        while !self.is_connected() && !left.is_zero() {
-            let began = self.host().wall();
-            let event = self.event_after(self.events());
-            // Whether it came or not: there is a connection, or there is none.
-            let _ = self.host().timeout(left.min(LOOK_AGAIN), event).await;
-            let looked = self.host().wall().saturating_since(began);
-            left = left.saturating_sub(looked.max(LEAST_LOOK));
+        let (budget, mut spent) = (self.0.settings.connection_timeout, Duration::ZERO);
+        while spent < budget && !self.is_connected() {
+            spent += self.time_next_event(LOOK_AGAIN.min(budget - spent)).await;
         }
+    }
+
+    /// Waits for the next event, at most for `limit`, and returns the time that this counts for. The wall
+    /// clock measures it, so a jump of that clock counts too.
+    async fn time_next_event(&self, limit: Duration) -> Duration {
+        let began = self.host().wall();
+        let _ = self.host().timeout(limit, self.event_after(self.events())).await;
+        self.host().wall().saturating_since(began).max(LEAST_LOOK)
     }
 
     fn handle(&self) -> ZooKeeper {
@@ -270,21 +301,10 @@ impl Framework {
     /// Tells the listener, unless it knows. Source: `ConnectionStateManager.setToSuspended`, `addStateChange`,
     /// `setCurrentConnectionState`.
     fn now(&self, connection: ConnectionState) {
-        let reported = {
-            let mut state = self.0.state.borrow_mut();
-            if state.connection.replace(connection) == Some(connection) {
-                return;
-            }
-            let (since, look_at) = (self.host().wall(), self.host().mono() + state.lost_after);
-            let is_suspended = connection == ConnectionState::Suspended;
-            state.suspension = is_suspended.then_some(Suspension { since, look_at });
-            let is_connected = connection == ConnectionState::Reconnected;
-            if is_connected && !std::mem::replace(&mut state.has_connected, true) {
-                ConnectionState::Connected
-            } else {
-                connection
-            }
-        };
-        (self.0.listener)(self, reported);
+        // The listener uses the framework, so the borrow has to end first.
+        let news = self.0.state.borrow_mut().enter(connection, self.host());
+        if let Some(news) = news {
+            (self.0.listener)(self, news);
+        }
     }
 }

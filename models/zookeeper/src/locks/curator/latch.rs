@@ -18,6 +18,7 @@ use crate::locks::{Grant, Lock, Lost, Origin};
 use crate::machine::{InputId, NodeId};
 use crate::model::client::{ClientSettings, Event, KeeperState, SessionEnd};
 use crate::model::protocol::{Answer, ErrorCode, EventKind, Op, Path};
+use crate::model::tree::path;
 use crate::named::named;
 use crate::note::{Name, Note, ReleaseOutcome};
 use crate::process::Host;
@@ -214,20 +215,24 @@ impl Latch {
     fn reset(&self) {
         self.resign("its node is gone");
         self.set_node(None);
-        let latch = self.clone();
-        self.framework.host().spawn(async move {
-            let (framework, base) = (&latch.framework, &latch.shared.base);
-            // Without a node it only writes a line into its log.
-            let Some(path) = create_in_background(framework, base, LATCH_NAME).await else {
-                return;
-            };
-            latch.set_node(Some(path));
-            if latch.state().is_started {
-                latch.get_children();
-            } else {
-                latch.set_node(None);
+        self.framework.host().spawn(self.clone().queue_up());
+    }
+
+    async fn queue_up(self) {
+        let created = create_in_background(&self.framework, &self.shared.base, LATCH_NAME).await;
+        let is_started = self.state().is_started;
+        match created {
+            Some(node) if is_started => {
+                self.set_node(Some(node));
+                self.get_children();
             }
-        });
+            Some(unwanted) => {
+                self.set_node(None);
+                deletes::in_background(&self.framework, unwanted);
+            }
+            // Curator only logs the failure.
+            None => {}
+        }
     }
 
     /// Lists the queue. Source: `LeaderLatch.getChildren`.
@@ -243,7 +248,7 @@ impl Latch {
             });
             match listed.await {
                 Some(Ok((Answer::Children { names, .. }, input))) => {
-                    latch.check_leadership(names, input).await;
+                    latch.act_on_queue(names, input).await;
                 }
                 Some(Err(ErrorCode::NoNode))
                     if latch.shared.settings.version >= LatchVersion::V5_8 =>
@@ -256,23 +261,26 @@ impl Latch {
     }
 
     /// Source: `LeaderLatch.checkLeadership`.
-    async fn check_leadership(&self, mut names: Vec<Path>, input: Option<InputId>) {
-        let own = self.state().own.clone();
+    async fn act_on_queue(&self, mut names: Vec<Path>, input: Option<InputId>) {
         names.order_by(|one, other| number(one).cmp(number(other)));
-        let place = own
-            .as_deref()
-            .and_then(|own| names.iter().position(|name| own.rsplit('/').next() == Some(&**name)));
-        let (Some(own), Some(place)) = (own, place) else { return self.reset() };
-        let Some(previous) = place.checked_sub(1).and_then(|place| names.get(place)) else {
-            let checks_session = self.shared.settings.version >= LatchVersion::V5_7;
-            if checks_session && !self.is_of_this_session(&own).await {
-                return self.reset();
+        let Some(own) = self.state().own.clone() else { return self.reset() };
+        let name = path::name(&own);
+        let ahead = names.iter().position(|one| **one == *name).map(|place| &names[..place]);
+        match ahead {
+            Some([.., predecessor]) => {
+                self.resign("another node is the first");
+                self.wait_for_deletion(format!("{}/{predecessor}", self.shared.base).into()).await;
             }
-            let token = number(&own).parse().unwrap_or(u64::MAX);
-            return self.lead(Leadership { token, input });
-        };
-        self.resign("another node is the first");
-        self.wait_for_deletion(Path::from(format!("{}/{previous}", self.shared.base))).await;
+            Some([]) if self.may_lead_by(&own).await => {
+                self.lead(Leadership { token: number(name).parse().unwrap_or(u64::MAX), input });
+            }
+            Some([]) | None => self.reset(),
+        }
+    }
+
+    /// Older releases trust a node of a session that the client has given up.
+    async fn may_lead_by(&self, node: &Path) -> bool {
+        self.shared.settings.version < LatchVersion::V5_7 || self.is_of_this_session(node).await
     }
 
     /// Whether the present session owns a node. Source: `LeaderLatch.checkLeadership` of 5.7.0.

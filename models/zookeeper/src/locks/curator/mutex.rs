@@ -5,11 +5,11 @@
 use std::rc::Rc;
 use std::time::Duration;
 
-use super::create::{Own, create_the_lock};
+use super::create::{Own, create_own_node};
 use super::deletes::{self, Deleted};
 use super::driver::{Driver, LockPath};
 use super::framework::{self, Framework};
-use super::retry::{RetryPolicy, call_with_retry};
+use super::retry::{Retries, RetryPolicy, call_with_retry};
 use super::watch::Watch;
 use super::{AFTER_EXCEPTION, CuratorReadWriteSettings, CuratorSettings};
 use crate::lean::Order as _;
@@ -33,11 +33,11 @@ pub struct InterProcessMutex {
     lock_path: LockPath,
     interrupts_wait: bool,
     /// The hold of this thread. Source: `InterProcessMutex.threadData`.
-    held: Option<LockData>,
+    held: Option<Hold>,
 }
 
 /// Source: `InterProcessMutex.LockData`.
-struct LockData {
+struct Hold {
     path: Path,
     token: u64,
     /// How often the thread has entered.
@@ -131,7 +131,7 @@ impl InterProcessMutex {
         &mut self,
         until: Option<Wall>,
     ) -> Result<Option<Grant>, ErrorCode> {
-        let first = self.attempt_lock(until).await?;
+        let first = self.queue_until_first(until).await?;
         Ok(first.map(|first| self.granted(first)))
     }
 
@@ -160,7 +160,7 @@ impl InterProcessMutex {
         &self,
         until: Option<Wall>,
     ) -> Result<Option<First>, ErrorCode> {
-        let attempt = self.attempt_lock(until);
+        let attempt = self.queue_until_first(until);
         if !self.interrupts_wait {
             return attempt.await;
         }
@@ -169,26 +169,25 @@ impl InterProcessMutex {
 
     /// Queues up until it has a turn: again when its node is gone, for as long as the retry policy allows. `None` when
     /// the turn has not come until then. Source: `LockInternals.attemptLock`.
-    async fn attempt_lock(&self, until: Option<Wall>) -> Result<Option<First>, ErrorCode> {
-        let mut retries = 0;
+    async fn queue_until_first(&self, until: Option<Wall>) -> Result<Option<First>, ErrorCode> {
+        let retries = Retries::new(&self.framework);
         loop {
-            let (node, is_protected) = (self.driver.node(), self.settings.protection);
-            let own = create_the_lock(&self.framework, &self.base, node, is_protected).await;
-            let first = match own {
-                Ok(own) => self.internal_lock_loop(own, until).await,
-                Err(error) => Err(error),
-            };
-            let Err(ErrorCode::NoNode) = first else { return first };
-            let host = self.framework.host();
-            let Some(wait) = self.framework.policy().wait(host, retries) else { return first };
-            retries += 1;
-            host.sleep(wait).await;
+            match self.queue_once(until).await {
+                Err(lost @ ErrorCode::NoNode) => retries.spend_on(lost).await?,
+                outcome => return outcome,
+            }
         }
+    }
+
+    async fn queue_once(&self, until: Option<Wall>) -> Result<Option<First>, ErrorCode> {
+        let (node, is_protected) = (self.driver.node(), self.settings.protection);
+        let own = create_own_node(&self.framework, &self.base, node, is_protected).await?;
+        self.wait_or_leave(own, until).await
     }
 
     /// Waits for a turn; when none comes in time, or whatever goes wrong, the node is deleted. Source:
     /// `LockInternals.internalLockLoop`.
-    async fn internal_lock_loop(
+    async fn wait_or_leave(
         &self,
         own: Option<Own>,
         until: Option<Wall>,
@@ -218,55 +217,37 @@ impl InterProcessMutex {
         own: &Own,
         until: Option<Wall>,
     ) -> Result<Option<(Zxid, Option<InputId>)>, ErrorCode> {
-        loop {
-            let (names, input) = self.sorted_children().await?;
-            let Some(previous) = self.driver.waits_for(&names, own.name())? else {
-                let czxid = match own.czxid {
-                    Some(czxid) => czxid,
-                    None => czxid_of(&self.framework, &own.path).await?,
-                };
-                return Ok(Some((czxid, input)));
-            };
-            let path = Path::from(format!("{}/{previous}", self.base));
-            let watched = call_with_retry(&self.framework, async || {
-                let get_data = Op::GetData { path: path.clone(), watch: true };
-                self.framework.request(get_data).await.result
-            });
-            match watched.await {
-                // The watch now gets all events, including those of the connection.
-                Ok(_) => {
-                    let event = self.framework.event_after(self.framework.events());
-                    let Some(until) = until else {
-                        event.await;
-                        continue;
-                    };
-                    let host = self.framework.host();
-                    let left = until.saturating_since(host.wall());
-                    if left.is_zero() {
-                        return Ok(None);
-                    }
-                    // Whether something has happened or not, it lists the queue once more.
-                    let _ = host.timeout(left, event).await;
-                }
-                // It is gone already.
-                Err(ErrorCode::NoNode) => {}
-                Err(error) => return Err(error),
+        let input = loop {
+            let (queue, input) = self.sorted_children().await?;
+            let Some(blocker) = self.driver.waits_for(&queue, own.name())? else { break input };
+            let still_blocks = self.watch_if_there(blocker).await?;
+            if still_blocks && !self.framework.wait_unless_late(until).await {
+                return Ok(None);
             }
+        };
+        let czxid = match own.czxid {
+            Some(known) => known,
+            None => czxid_of(&self.framework, &own.path).await?,
+        };
+        Ok(Some((czxid, input)))
+    }
+
+    /// Watches a node of the queue. Returns false if it has gone since the listing.
+    async fn watch_if_there(&self, name: &str) -> Result<bool, ErrorCode> {
+        let path = Path::from(format!("{}/{name}", self.base));
+        let read = call_with_retry(&self.framework, async || {
+            self.framework.request(Op::GetData { path: path.clone(), watch: true }).await.result
+        });
+        match read.await {
+            Ok(_) => Ok(true),
+            Err(ErrorCode::NoNode) => Ok(false),
+            Err(error) => Err(error),
         }
     }
 
     /// The queue, in order. Source: `LockInternals.getSortedChildren`.
     async fn sorted_children(&self) -> Result<(Vec<Path>, Option<InputId>), ErrorCode> {
-        let listed = call_with_retry(&self.framework, async || {
-            let path = self.base.clone();
-            let list = Op::GetChildren { path, watch: false, with_stat: false };
-            let reply = self.framework.request(list).await;
-            match reply.result? {
-                Answer::Children { names, .. } => Ok((names, reply.input)),
-                _ => Err(ErrorCode::RuntimeInconsistency),
-            }
-        });
-        match listed.await {
+        match children_of(&self.framework, &self.base, false).await {
             Ok((mut names, input)) => {
                 names.order_by(|one, other| self.driver.number(one).cmp(self.driver.number(other)));
                 Ok((names, input))
@@ -282,7 +263,7 @@ impl InterProcessMutex {
         let path = first.own.path;
         self.watch.granted(path.clone(), Some(first.czxid));
         *self.lock_path.borrow_mut() = Some(path.clone());
-        self.held = Some(LockData { path, token, count: 1 });
+        self.held = Some(Hold { path, token, count: 1 });
         let (origin, shared) = (Origin::Message(first.input), self.driver.is_shared());
         Grant { origin, shared, ..Grant::new(Some(token)) }
     }
@@ -365,6 +346,23 @@ pub(super) fn start_client(
     Framework::start(host, client, move |framework, state| {
         listeners.iter().for_each(|listener| listener.state_changed(framework, state));
     })
+}
+
+/// The names below a node, and the input that brought them.
+pub(super) async fn children_of(
+    framework: &Framework,
+    path: &Path,
+    watch: bool,
+) -> Result<(Vec<Path>, Option<InputId>), ErrorCode> {
+    call_with_retry(framework, async || {
+        let list = Op::GetChildren { path: path.clone(), watch, with_stat: false };
+        let reply = framework.request(list).await;
+        match reply.result? {
+            Answer::Children { names, .. } => Ok((names, reply.input)),
+            _ => Err(ErrorCode::RuntimeInconsistency),
+        }
+    })
+    .await
 }
 
 pub(super) async fn czxid_of(framework: &Framework, path: &Path) -> Result<Zxid, ErrorCode> {

@@ -49,18 +49,44 @@ pub(super) const fn is_retryable(error: ErrorCode) -> bool {
     matches!(error, ErrorCode::ConnectionLoss | ErrorCode::SessionMoved | ErrorCode::SessionExpired)
 }
 
+/// The retries that a client's policy allows for one piece of work.
+pub(super) struct Retries<'a> {
+    framework: &'a Framework,
+    used: Cell<u32>,
+}
+
+impl<'a> Retries<'a> {
+    pub(super) const fn new(framework: &'a Framework) -> Self {
+        Self { framework, used: Cell::new(0) }
+    }
+
+    /// Sleeps until the next attempt is due. Returns the error if no retry is left.
+    pub(super) async fn spend_on(&self, error: ErrorCode) -> Result<(), ErrorCode> {
+        let (host, used) = (self.framework.host(), self.used.get());
+        let wait = self.framework.policy().wait(host, used).ok_or(error)?;
+        self.used.set(used + 1);
+        host.sleep(wait).await;
+        Ok(())
+    }
+}
+
+/// How far the calls of one loop have come. It only moves down this list.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Progress {
+    Trying,
+    Answered,
+    GivenUp(ErrorCode),
+}
+
 /// A call, and how often it has been made. A call within a call shares the outer one's loop, as a thread's calls do.
 pub(super) struct RetryLoop<'a> {
-    framework: &'a Framework,
-    retries: Cell<u32>,
-    is_done: Cell<bool>,
-    gave_up: Cell<Option<ErrorCode>>,
+    retries: Retries<'a>,
+    progress: Cell<Progress>,
 }
 
 impl<'a> RetryLoop<'a> {
     pub(super) const fn new(framework: &'a Framework) -> Self {
-        let (retries, is_done, gave_up) = (Cell::new(0), Cell::new(false), Cell::new(None));
-        Self { framework, retries, is_done, gave_up }
+        Self { retries: Retries::new(framework), progress: Cell::new(Progress::Trying) }
     }
 
     /// Waits for a connection, not for ever, and calls until it is answered.
@@ -72,14 +98,18 @@ impl<'a> RetryLoop<'a> {
         &self,
         mut call: impl AsyncFnMut() -> Result<T, ErrorCode>,
     ) -> Result<Option<T>, ErrorCode> {
-        self.framework.block_until_connected().await;
-        while !self.is_done.get() && self.gave_up.get().is_none() {
-            match call().await {
-                Ok(answer) => {
-                    self.is_done.set(true);
+        self.retries.framework.block_until_connected().await;
+        while self.progress.get() == Progress::Trying {
+            let outcome = call().await;
+            // A call within that attempt may have moved the loop on.
+            match (outcome, self.progress.get()) {
+                (Ok(answer), Progress::GivenUp(_)) => return Ok(Some(answer)),
+                (Ok(answer), _) => {
+                    self.progress.set(Progress::Answered);
                     return Ok(Some(answer));
                 }
-                Err(error) => self.take(error).await?,
+                (Err(_), Progress::GivenUp(cause)) => return Err(cause),
+                (Err(error), _) => self.recover_from(error).await?,
             }
         }
         Ok(None)
@@ -87,20 +117,10 @@ impl<'a> RetryLoop<'a> {
 
     /// Waits for the next call, or gives up. Source: `RetryLoopImpl.takeException`; `ThreadLocalRetryLoop`,
     /// `WrappedRetryLoop.takeException`.
-    async fn take(&self, error: ErrorCode) -> Result<(), ErrorCode> {
-        if let Some(first) = self.gave_up.get() {
-            return Err(first);
-        }
-        let retries = self.retries.get();
-        let host = self.framework.host();
-        let wait = is_retryable(error).then(|| self.framework.policy().wait(host, retries));
-        let Some(wait) = wait.flatten() else {
-            self.gave_up.set(Some(error));
-            return Err(error);
-        };
-        self.retries.set(retries + 1);
-        host.sleep(wait).await;
-        Ok(())
+    async fn recover_from(&self, error: ErrorCode) -> Result<(), ErrorCode> {
+        let waited =
+            if is_retryable(error) { self.retries.spend_on(error).await } else { Err(error) };
+        waited.inspect_err(|cause| self.progress.set(Progress::GivenUp(*cause)))
     }
 }
 

@@ -5,17 +5,17 @@
 use std::rc::Rc;
 use std::time::Duration;
 
-use super::create::{Own, create_the_lock};
+use super::create::{Own, create_own_node};
 use super::deletes;
 use super::framework::Framework;
-use super::mutex::{InterProcessMutex, start_client};
-use super::retry::call_with_retry;
+use super::mutex::{InterProcessMutex, children_of, start_client};
+use super::retry::Retries;
 use super::watch::Watch;
 use super::{AFTER_EXCEPTION, CuratorSettings, OnReconnected, Reaction};
 use crate::locks::{Grant, Lock, Lost, Origin};
 use crate::machine::{InputId, NodeId};
 use crate::model::client::SessionEnd;
-use crate::model::protocol::{Answer, CreateMode, ErrorCode, Op, Path};
+use crate::model::protocol::{CreateMode, ErrorCode, Path};
 use crate::note::{Name, ReleaseOutcome};
 use crate::process::Host;
 use crate::time::Wall;
@@ -116,26 +116,19 @@ impl InterProcessSemaphoreV2 {
 
     /// Calls `acquire()` or `acquire(time, unit)` once. Source: `acquire(int, long, TimeUnit)`.
     async fn acquire_once(&mut self, until: Option<Wall>) -> Result<Option<Grant>, ErrorCode> {
-        let mut retries = 0;
+        let framework = self.framework.clone();
+        let retries = Retries::new(&framework);
         loop {
-            match self.internal_acquire_1_lease(until).await? {
+            match self.take_lease_under_mutex(until).await? {
                 Attempt::Lease { own, input } => return Ok(Some(self.granted(own, input))),
                 Attempt::TooLate => return Ok(None),
-                Attempt::NodeIsMissing => {
-                    let host = self.framework.host();
-                    let wait = self.framework.policy().wait(host, retries);
-                    host.sleep(wait.ok_or(ErrorCode::NoNode)?).await;
-                    retries += 1;
-                }
+                Attempt::NodeIsMissing => retries.spend_on(ErrorCode::NoNode).await?,
             }
         }
     }
 
     /// Source: `internalAcquire1Lease`.
-    async fn internal_acquire_1_lease(
-        &mut self,
-        until: Option<Wall>,
-    ) -> Result<Attempt, ErrorCode> {
+    async fn take_lease_under_mutex(&mut self, until: Option<Wall>) -> Result<Attempt, ErrorCode> {
         if self.lock.call_acquire(until).await?.is_none() {
             return Ok(Attempt::TooLate);
         }
@@ -149,7 +142,7 @@ impl InterProcessSemaphoreV2 {
     /// Creates a node, and waits until there are few enough. The node goes if that fails.
     async fn take_lease(&self, until: Option<Wall>) -> Result<Attempt, ErrorCode> {
         let node = (LEASE_NAME.to_owned(), CreateMode::EPHEMERAL_SEQUENTIAL);
-        let own = create_the_lock(&self.framework, &self.leases, node, true).await?;
+        let own = create_own_node(&self.framework, &self.leases, node, true).await?;
         // `ZKPaths.getNodeFromPath` throws where the path is `null`.
         let own = own.ok_or(ErrorCode::BadArguments)?;
         let attempt = self.wait_for_lease(&own, until).await;
@@ -162,34 +155,15 @@ impl InterProcessSemaphoreV2 {
 
     async fn wait_for_lease(&self, own: &Own, until: Option<Wall>) -> Result<Attempt, ErrorCode> {
         loop {
-            let listed = call_with_retry(&self.framework, async || {
-                let path = self.leases.clone();
-                let list = Op::GetChildren { path, watch: true, with_stat: false };
-                let reply = self.framework.request(list).await;
-                match reply.result? {
-                    Answer::Children { names, .. } => Ok((names, reply.input)),
-                    _ => Err(ErrorCode::RuntimeInconsistency),
-                }
-            });
-            let (names, input) = listed.await?;
-            if !names.iter().any(|name| **name == *own.name()) {
-                return Ok(Attempt::NodeIsMissing);
+            let (names, input) = children_of(&self.framework, &self.leases, true).await?;
+            let is_listed = names.iter().any(|name| **name == *own.name());
+            let all_fit = names.len() <= self.permits as usize;
+            match (is_listed, all_fit) {
+                (true, true) => return Ok(Attempt::Lease { own: own.clone(), input }),
+                (true, false) if self.framework.wait_unless_late(until).await => {}
+                (true, false) => return Ok(Attempt::TooLate),
+                (false, _) => return Ok(Attempt::NodeIsMissing),
             }
-            if names.len() <= self.permits as usize {
-                return Ok(Attempt::Lease { own: own.clone(), input });
-            }
-            let event = self.framework.event_after(self.framework.events());
-            let Some(until) = until else {
-                event.await;
-                continue;
-            };
-            let host = self.framework.host();
-            let left = until.saturating_since(host.wall());
-            if left.is_zero() {
-                return Ok(Attempt::TooLate);
-            }
-            // Whether something has happened or not, it lists the leases once more.
-            let _ = host.timeout(left, event).await;
         }
     }
 

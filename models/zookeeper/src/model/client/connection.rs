@@ -26,6 +26,8 @@ const PING_XID: i32 = -2;
 const SET_WATCHES_XID: i32 = -8;
 /// A ping is sent after so long at the latest. Source: `MAX_SEND_PING_INTERVAL`.
 const MAX_PING_INTERVAL: Duration = Duration::from_secs(10);
+/// A client that has sent nothing for longer than this pings earlier by as much. Source: `run`.
+const PING_MARGIN: Duration = Duration::from_secs(1);
 /// The longest random wait before a reconnection. Source: `startConnect`.
 const MAX_RECONNECT_WAIT: Duration = Duration::from_millis(999);
 
@@ -215,20 +217,16 @@ impl Link<'_> {
 
     /// How long nothing has to be done, after a ping if one is due. Source: `run`.
     fn wait(&mut self, read_timeout: Duration) -> Result<Duration, Lost> {
-        let now = self.host.mono();
-        let left = read_timeout.saturating_sub(now.saturating_since(self.heard));
-        if left.is_zero() {
-            return Err(Lost::Silent);
+        let (now, interval) = (self.host.mono(), read_timeout / 2);
+        let until_silent = read_timeout.saturating_sub(now.saturating_since(self.heard));
+        match (until_silent, time_until_ping(now.saturating_since(self.sent), interval)) {
+            (Duration::ZERO, _) => Err(Lost::Silent),
+            (_, Duration::ZERO) => {
+                self.request(PING_XID, Op::Ping);
+                Ok(until_silent.min(interval))
+            }
+            (_, until_ping) => Ok(until_silent.min(until_ping)),
         }
-        let idle = now.saturating_since(self.sent);
-        let second = Duration::from_secs(1);
-        let margin = if idle > second { second } else { Duration::ZERO };
-        let to_next_ping = (read_timeout / 2).saturating_sub(idle).saturating_sub(margin);
-        if to_next_ping.is_zero() || idle > MAX_PING_INTERVAL {
-            self.request(PING_XID, Op::Ping);
-            return Ok(left.min(read_timeout / 2));
-        }
-        Ok(left.min(to_next_ping))
     }
 
     /// Waits for a message, or for something to send.
@@ -286,4 +284,16 @@ impl Link<'_> {
         self.sent = self.host.mono();
         self.connection.send(Message::ZooKeeper(Arc::new(packet)));
     }
+}
+
+/// `idle` is the time since the client last sent anything.
+fn time_until_ping(idle: Duration, interval: Duration) -> Duration {
+    let allowed = if idle <= PING_MARGIN {
+        interval
+    } else if idle <= MAX_PING_INTERVAL {
+        interval.saturating_sub(PING_MARGIN)
+    } else {
+        Duration::ZERO
+    };
+    allowed.saturating_sub(idle)
 }

@@ -10,10 +10,10 @@ use crate::process::Host;
 /// The servers, and where in the list the client is.
 pub(super) struct Servers {
     nodes: Vec<NodeId>,
-    /// The one that was tried last.
-    current: Option<usize>,
-    /// The server of the last connection. When its turn comes again, all have been tried.
-    last: Option<usize>,
+    /// How many attempts to connect the client has begun.
+    attempts: usize,
+    /// The last attempt that succeeded, or else the first, counted from 0. Each round begins at its server.
+    rounds_from: usize,
     /// The next wait of a client that backs off, before its jitter.
     backoff: Duration,
 }
@@ -27,7 +27,7 @@ impl Servers {
 
     pub(super) fn new(host: &Host, mut nodes: Vec<NodeId>) -> Self {
         host.random(|random| random.shuffle(&mut nodes));
-        Self { nodes, current: None, last: None, backoff: Self::FIRST_BACKOFF }
+        Self { nodes, attempts: 0, rounds_from: 0, backoff: Self::FIRST_BACKOFF }
     }
 
     pub(super) fn len(&self) -> u32 {
@@ -36,11 +36,11 @@ impl Servers {
 
     /// The next, and how long to wait before. `None` when there is no server at all.
     pub(super) fn next(&mut self) -> Option<(NodeId, Duration)> {
-        let next = self.current.map_or(0, |current| (current + 1) % self.nodes.len().max(1));
-        self.current = Some(next);
-        let wait = if self.last == Some(next) { Self::SPIN_DELAY } else { Duration::ZERO };
-        self.last.get_or_insert(0);
-        Some((*self.nodes.get(next)?, wait))
+        let node = self.nodes[self.attempts.checked_rem(self.nodes.len())?];
+        let tried = self.attempts - self.rounds_from;
+        let has_tried_all = tried > 0 && tried.is_multiple_of(self.nodes.len());
+        self.attempts += 1;
+        Some((node, if has_tried_all { Self::SPIN_DELAY } else { Duration::ZERO }))
     }
 
     /// Waits after a round of the servers, and doubles that time for the next one. Source: kazoo 2.11.0, `retry.py`,
@@ -55,7 +55,7 @@ impl Servers {
 
     /// The server has accepted the client.
     pub(super) const fn connected(&mut self) {
-        self.last = self.current;
+        self.rounds_from = self.attempts.saturating_sub(1);
         self.backoff = Self::FIRST_BACKOFF;
     }
 }

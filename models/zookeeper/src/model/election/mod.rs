@@ -8,6 +8,7 @@ mod links;
 mod tests;
 
 pub use fencepost_core::released::zookeeper::vote::*;
+use std::cmp::Ordering;
 use std::collections::VecDeque;
 use std::time::Duration;
 
@@ -106,9 +107,7 @@ impl Election {
     ) -> Option<Vote> {
         match self.phase {
             Phase::Idle => None,
-            Phase::Finalising => {
-                Some(self.leave(Vote { candidate: self.proposed, round: self.round }))
-            }
+            Phase::Finalising => Some(self.leave(self.vote())),
             Phase::Voting => {
                 if has_delivered {
                     self.notify_all(outbox);
@@ -172,56 +171,77 @@ impl Election {
     }
 
     fn take_vote(&mut self, heard: Notification, outbox: &mut Outbox) {
-        let Vote { candidate, round } = heard.vote;
-        if round < self.round {
-            return;
-        }
-        if round > self.round {
-            self.round = round;
-            self.received.clear();
-            self.proposed = if candidate.beats(&self.own) { candidate } else { self.own };
-            self.notify_all(outbox);
-        } else if candidate.beats(&self.proposed) {
-            self.proposed = candidate;
-            self.notify_all(outbox);
+        let Some(vote) = self.vote_after(heard.vote) else { return };
+        debug_assert!(!self.own.beats(&vote.candidate), "no vote is for a log behind the voter's");
+        if vote != self.vote() {
+            self.change_vote(vote, outbox);
         }
         self.received.insert(heard.from, heard);
-        debug_assert!(!self.own.beats(&self.proposed), "no vote is for a log behind the voter's");
-        let agreed = Vote { candidate: self.proposed, round: self.round };
-        if self.is_quorum(self.received.values().filter(|one| one.vote == agreed).count()) {
+        if self.is_quorum(self.received.values().filter(|one| one.vote == vote).count()) {
             self.phase = Phase::Finalising;
         }
+    }
+
+    /// This server's vote once it has heard another. `None` if the other is out of date.
+    fn vote_after(&self, heard: Vote) -> Option<Vote> {
+        let rival = match heard.round.cmp(&self.round) {
+            Ordering::Less => return None,
+            Ordering::Equal => self.proposed,
+            // The favourite of an earlier round may be gone.
+            Ordering::Greater => self.own,
+        };
+        Some(if heard.candidate.beats(&rival) { heard } else { Vote { candidate: rival, ..heard } })
+    }
+
+    fn change_vote(&mut self, vote: Vote, outbox: &mut Outbox) {
+        if vote.round != self.round {
+            self.received.clear();
+        }
+        (self.proposed, self.round) = (vote.candidate, vote.round);
+        self.notify_all(outbox);
     }
 
     /// Handles the vote of a follower or leader. This server joins if a quorum agrees and the
     /// leader confirms. Source: `receivedFollowingNotification`.
     fn take_settled(&mut self, heard: Notification) -> Option<Vote> {
-        let Vote { candidate, round } = heard.vote;
-        let leader = candidate.leader;
-        if round == self.round {
-            self.received.insert(heard.from, heard);
-            // A server that looks must have the same vote. The others need only the same leader.
-            // Source: `Vote.java`, `equals`: the versions differ.
-            let agrees = |one: &&Notification| match one.state {
-                PeerState::Looking => one.vote == heard.vote,
-                _ => one.vote.candidate.leader == leader,
-            };
-            let agreed = self.received.values().filter(agrees).count();
-            if self.is_quorum(agreed) && self.is_leading(&self.received, leader, round) {
-                return Some(self.leave(heard.vote));
+        let Notification { from, vote, .. } = heard;
+        let is_of_this_round = vote.round == self.round;
+        self.settled.insert(from, heard);
+        if is_of_this_round {
+            self.received.insert(from, heard);
+        }
+        let is_decided = self.is_in_office(vote) || (is_of_this_round && self.has_won_round(vote));
+        is_decided.then(|| {
+            self.round = vote.round;
+            self.leave(vote)
+        })
+    }
+
+    /// Whether the candidate leads a quorum already, whichever round has elected it.
+    fn is_in_office(&self, vote: Vote) -> bool {
+        let term = |vote: Vote| (vote.candidate.leader, vote.candidate.peer_epoch);
+        self.proves(&self.settled, vote, |one| term(one.vote) == term(vote))
+    }
+
+    /// Whether this round has elected the candidate. A voter that has left the election only has to name
+    /// the same leader. Source: `Vote.java`, `equals`: the versions differ.
+    fn has_won_round(&self, vote: Vote) -> bool {
+        self.proves(&self.received, vote, |one| match one.state {
+            PeerState::Looking => one.vote == vote,
+            PeerState::Following | PeerState::Leading => {
+                one.vote.candidate.leader == vote.candidate.leader
             }
-        }
-        self.settled.insert(heard.from, heard);
-        let agrees = |one: &&Notification| {
-            let other = one.vote.candidate;
-            (other.leader, other.peer_epoch) == (leader, candidate.peer_epoch)
-        };
-        let agreed = self.settled.values().filter(agrees).count();
-        if self.is_quorum(agreed) && self.is_leading(&self.settled, leader, round) {
-            self.round = round;
-            return Some(self.leave(heard.vote));
-        }
-        None
+        })
+    }
+
+    fn proves(
+        &self,
+        votes: &VecMap<ServerId, Notification>,
+        vote: Vote,
+        supports: impl Fn(&Notification) -> bool,
+    ) -> bool {
+        self.is_leading(votes, vote.candidate.leader, vote.round)
+            && self.is_quorum(votes.values().filter(|one| supports(one)).count())
     }
 
     /// Whether the leader itself says that it leads: a follower may not have noticed that it is gone.
@@ -249,8 +269,12 @@ impl Election {
         vote
     }
 
+    const fn vote(&self) -> Vote {
+        Vote { candidate: self.proposed, round: self.round }
+    }
+
     fn notification(&self) -> Notification {
-        let vote = Vote { candidate: self.proposed, round: self.round };
+        let vote = self.vote();
         Notification { from: self.me, state: PeerState::Looking, vote }
     }
 

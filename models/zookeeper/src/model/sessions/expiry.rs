@@ -17,21 +17,19 @@ pub(in crate::model) struct ExpiryQueue<E: Hash + Ord> {
 impl<E: Copy + Hash + Ord> ExpiryQueue<E> {
     pub(in crate::model) fn new(interval_ms: u64, now_ms: u64) -> Self {
         let interval_ms = interval_ms.max(1);
-        let next_ms = (now_ms / interval_ms + 1) * interval_ms;
+        let next_ms = end_of_interval(now_ms, interval_ms);
         Self { interval_ms, next_ms, ends_ms: Lookup::default(), buckets: VecMap::new() }
     }
 
     /// The element ends with the interval in which so much time will have passed.
     pub(in crate::model) fn update(&mut self, element: E, timeout_ms: u64, now_ms: u64) {
-        let end_ms = ((now_ms + timeout_ms) / self.interval_ms + 1) * self.interval_ms;
+        let end_ms = end_of_interval(now_ms + timeout_ms, self.interval_ms);
         debug_assert!(end_ms >= self.next_ms, "nothing expires in a bucket that is over");
-        let previous_ms = self.ends_ms.insert(element, end_ms);
-        if previous_ms == Some(end_ms) {
-            return;
-        }
-        self.buckets.entry(end_ms).or_default().insert(element);
-        if let Some(previous_ms) = previous_ms {
-            self.take_from(previous_ms, element);
+        let changes_bucket = self.ends_ms.get(&element) != Some(&end_ms);
+        if changes_bucket {
+            self.remove(element);
+            self.ends_ms.insert(element, end_ms);
+            self.buckets.entry(end_ms).or_default().insert(element);
         }
     }
 
@@ -60,4 +58,9 @@ impl<E: Copy + Hash + Ord> ExpiryQueue<E> {
         }
         over
     }
+}
+
+/// A moment on a boundary belongs to the interval that begins there.
+const fn end_of_interval(at_ms: u64, interval_ms: u64) -> u64 {
+    (at_ms + 1).next_multiple_of(interval_ms)
 }

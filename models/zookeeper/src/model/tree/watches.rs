@@ -6,11 +6,11 @@
 use std::collections::BTreeSet;
 
 use super::watchers::Watchers;
-use super::{Change, DataTree, path};
+use super::{Change, DataTree, Node, path};
 use crate::machine::ConnectionId;
 use crate::model::Release;
 use crate::model::protocol::extra::{WatchMode, WatcherType};
-use crate::model::protocol::{EventKind, Path, SetWatches, WatchedEvent};
+use crate::model::protocol::{EventKind, Path, SetWatches, WatchedEvent, Zxid};
 
 /// An event with its receiver.
 pub(in crate::model) type Notice = (ConnectionId, WatchedEvent);
@@ -142,30 +142,46 @@ impl Watches {
         watcher: ConnectionId,
         to: &mut Vec<Notice>,
     ) {
-        let mut event =
-            |kind, path: &Path| to.push((watcher, WatchedEvent { kind, path: path.clone() }));
-        for path in &watches.data {
-            match tree.node(path) {
-                None => event(EventKind::NodeDeleted, path),
-                Some(node) if node.stat.mzxid > watches.relative_zxid => {
-                    event(EventKind::NodeDataChanged, path);
+        let lists = [
+            (Interest::Data, &watches.data),
+            (Interest::Creation, &watches.exist),
+            (Interest::Children, &watches.child),
+        ];
+        for (interest, paths) in lists {
+            for path in paths {
+                match (interest.missed_event(tree.node(path), watches.relative_zxid), interest) {
+                    (Some(kind), _) => {
+                        to.push((watcher, WatchedEvent { kind, path: path.clone() }))
+                    }
+                    (None, Interest::Data | Interest::Creation) => self.watch_data(path, watcher),
+                    (None, Interest::Children) => self.watch_children(path, watcher),
                 }
-                Some(_) => self.data.add(path, watcher, WatchMode::Standard),
             }
         }
-        for path in &watches.exist {
-            match tree.node(path) {
-                Some(_) => event(EventKind::NodeCreated, path),
-                None => self.data.add(path, watcher, WatchMode::Standard),
+    }
+}
+
+/// What a client was watching when it lost its connection.
+#[derive(Clone, Copy)]
+enum Interest {
+    Data,
+    Creation,
+    Children,
+}
+
+impl Interest {
+    /// The event that a client has missed since the transaction `seen`. Only the present node tells, so
+    /// the client never hears of a node that came and went meanwhile.
+    fn missed_event(self, node: Option<&Node>, seen: Zxid) -> Option<EventKind> {
+        match (self, node) {
+            (Self::Creation, None) => None,
+            (Self::Creation, Some(_)) => Some(EventKind::NodeCreated),
+            (Self::Data | Self::Children, None) => Some(EventKind::NodeDeleted),
+            (Self::Data, Some(node)) => {
+                (node.stat.mzxid > seen).then_some(EventKind::NodeDataChanged)
             }
-        }
-        for path in &watches.child {
-            match tree.node(path) {
-                None => event(EventKind::NodeDeleted, path),
-                Some(node) if node.stat.pzxid > watches.relative_zxid => {
-                    event(EventKind::NodeChildrenChanged, path);
-                }
-                Some(_) => self.child.add(path, watcher, WatchMode::Standard),
+            (Self::Children, Some(node)) => {
+                (node.stat.pzxid > seen).then_some(EventKind::NodeChildrenChanged)
             }
         }
     }

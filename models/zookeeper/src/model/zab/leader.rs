@@ -48,8 +48,8 @@ pub(in crate::model) struct Leader {
     pub(super) learners: VecMap<ConnectionId, Learner>,
     pub(super) broadcast: Broadcast,
     pub(super) tick: u64,
-    /// It looks at its followers at every other half tick: `tickSkip`.
-    skips: bool,
+    /// Whether half of the present tick is over. Only a whole tick checks the quorum. Source: `tickSkip`.
+    is_mid_tick: bool,
 }
 
 impl Leader {
@@ -66,7 +66,7 @@ impl Leader {
             learners: VecMap::new(),
             broadcast: Broadcast::new(),
             tick: 0,
-            skips: true,
+            is_mid_tick: false,
         };
         let accepted_epoch = core.storage.accepted_epoch();
         leader.collect_epoch(core.id, accepted_epoch, core, context);
@@ -329,32 +329,39 @@ impl Leader {
         if !self.is_established() {
             return Ok(());
         }
-        if !self.skips {
-            self.tick += 1;
-            let tick = self.tick;
-            let followers = self.learners.values().filter(|one| tick <= one.ack_deadline_tick);
-            let mut servers: VecSet<ServerId> = followers.map(|one| one.server).collect();
-            servers.insert(core.id);
-            if !core.settings.is_quorum(servers.len()) {
-                return Err("too few followers are heard of");
-            }
+        let ends_tick = self.is_mid_tick;
+        self.is_mid_tick = !ends_tick;
+        self.tick += u64::from(ends_tick);
+        if ends_tick && !self.hears_quorum(core) {
+            return Err("too few followers are heard of");
         }
-        self.skips = !self.skips;
-        let (now, limit) = (context.clock.mono, core.settings.sync_timeout());
+        self.ping_or_drop_followers(core, context);
+        context.set_timer(timer::TICK, core.settings.tick / 2);
+        Ok(())
+    }
+
+    /// Counts servers, because a follower that has reconnected can have two connections.
+    fn hears_quorum(&self, core: &Core) -> bool {
+        let in_time = self.learners.values().filter(|one| one.ack_deadline_tick >= self.tick);
+        let is_heard =
+            |server: ServerId| server == core.id || in_time.clone().any(|one| one.server == server);
+        core.settings
+            .is_quorum(core.settings.servers.keys().filter(|server| is_heard(**server)).count())
+    }
+
+    fn ping_or_drop_followers(&mut self, core: &Core, context: &mut Context<'_>) {
+        let (limit, now) = (core.settings.sync_timeout(), context.clock.mono);
         self.learners.retain(|connection, learner| {
             if !learner.is_forwarded() {
                 return true;
             }
-            let is_in_time = learner.proposals.check(limit, now);
-            if is_in_time {
-                say(*connection, Quorum::Ping, context);
-            } else {
-                context.close(*connection);
+            let keeps_up = learner.proposals.check(limit, now);
+            match keeps_up {
+                true => say(*connection, Quorum::Ping, context),
+                false => context.close(*connection),
             }
-            is_in_time
+            keeps_up
         });
-        context.set_timer(timer::TICK, core.settings.tick / 2);
-        Ok(())
     }
 }
 

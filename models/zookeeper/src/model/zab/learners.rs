@@ -48,8 +48,8 @@ impl Learner {
 #[derive(Debug, Default)]
 pub(super) struct SyncLimit {
     is_started: bool,
-    current: Option<(Zxid, Mono)>,
-    next: Option<(Zxid, Mono)>,
+    /// Proposals with the time of their sending: the older one first, and free places last.
+    timed: [Option<(Zxid, Mono)>; 2],
 }
 
 impl SyncLimit {
@@ -58,27 +58,25 @@ impl SyncLimit {
     }
 
     pub(super) const fn proposed(&mut self, zxid: Zxid, now: Mono) {
-        if !self.is_started {
-            return;
-        }
-        if self.current.is_none() {
-            self.current = Some((zxid, now));
-        } else {
-            self.next = Some((zxid, now));
+        if self.is_started {
+            let sent = Some((zxid, now));
+            self.timed = match self.timed {
+                [None, _] => [sent, None],
+                [older, _] => [older, sent],
+            };
         }
     }
 
     pub(super) fn acked(&mut self, zxid: Zxid) {
-        if self.current.is_some_and(|(current, _)| current == zxid) {
-            self.current = self.next.take();
-        } else if self.next.is_some_and(|(next, _)| next == zxid) {
-            self.next = None;
-        }
+        self.timed = match self.timed {
+            [Some((acked, _)), other] | [other, Some((acked, _))] if acked == zxid => [other, None],
+            unchanged => unchanged,
+        };
     }
 
     /// Returns false if the follower is too slow.
     pub(super) fn check(&self, limit: Duration, now: Mono) -> bool {
-        self.current.is_none_or(|(_, since)| now.saturating_since(since) < limit)
+        self.timed[0].is_none_or(|(_, since)| now.saturating_since(since) < limit)
     }
 }
 

@@ -9,65 +9,57 @@ use std::sync::Arc;
 
 use crate::model::protocol::{Quorum, SnapshotTree, Zxid};
 use crate::model::storage::Database;
-use crate::model::txn::Proposal;
 
 /// Returns the packets for a follower whose last transaction is `peer`, and its last transaction
 /// after them.
 pub(super) fn packets(database: &Database, peer: Zxid) -> (Vec<Quorum>, Zxid) {
-    let last = database.tree.last_zxid();
-    let committed = database.committed();
-    let min = committed.front().map_or(last, |first| first.zxid);
-    let max = committed.back().map_or(last, |last| last.zxid);
-    // An epoch has begun at the peer and nothing was proposed in it: there is nothing to take back.
-    let is_new_epoch = peer.counter() == 0;
-    if last == peer {
-        return (vec![Quorum::Diff { zxid: peer }], peer);
+    let (window, last) = (database.committed(), database.tree.last_zxid());
+    if peer == last {
+        return (vec![Quorum::Diff { zxid: last }], last);
     }
-    if peer > max && !is_new_epoch {
-        return (vec![Quorum::Trunc { zxid: max }], max);
-    }
-    if (min..=max).contains(&peer)
-        && let Some(packets) = from_committed(committed.iter(), peer, max)
-    {
-        return (packets, max);
-    }
-    let tree = Arc::new(SnapshotTree(database.tree.clone()));
-    (vec![Quorum::Snap { tree }], last)
+    let top = window.back().map_or(last, |newest| newest.zxid);
+    let known = window.partition_point(|entry| entry.zxid <= peer);
+    let before = window.range(..known).next_back().map(|entry| entry.zxid);
+    let after = window.get(known).map(|entry| entry.zxid);
+    let opening = match History::of(peer, (before, after), top) {
+        History::Prefix => Quorum::Diff { zxid: top },
+        History::ForksAfter(zxid) => Quorum::Trunc { zxid },
+        History::Unknown => {
+            let tree = Arc::new(SnapshotTree(database.tree.clone()));
+            return (vec![Quorum::Snap { tree }], last);
+        }
+    };
+    let missing = window.range(known..).flat_map(|entry| {
+        [Quorum::Proposal(Arc::clone(entry)), Quorum::Commit { zxid: entry.zxid }]
+    });
+    (std::iter::once(opening).chain(missing).collect(), top)
 }
 
-/// Returns the committed transactions that the follower lacks, after a truncation if it needs one.
-/// `None` if the follower has unknown transactions of an old epoch.
-fn from_committed<'a>(
-    committed: impl Iterator<Item = &'a Arc<Proposal>>,
-    peer: Zxid,
-    max: Zxid,
-) -> Option<Vec<Quorum>> {
-    let is_new_epoch = peer.counter() == 0;
-    let mut packets = Vec::new();
-    let mut previous = None;
-    for proposal in committed {
-        let zxid = proposal.zxid;
-        if zxid < peer {
-            previous = Some(zxid);
-            continue;
-        }
-        if packets.is_empty() {
-            if zxid == peer {
-                packets.push(Quorum::Diff { zxid: max });
-                continue;
+/// How a follower's log relates to the committed transactions that the leader has in memory.
+enum History {
+    /// The follower has only transactions that the leader has too.
+    Prefix,
+    /// The follower's transactions after this one were never committed.
+    ForksAfter(Zxid),
+    /// The leader cannot tell where the two logs part.
+    Unknown,
+}
+
+impl History {
+    /// `neighbours` are the leader's last transaction up to `peer`, and its first above. `top` is its newest.
+    fn of(peer: Zxid, neighbours: (Option<Zxid>, Option<Zxid>), top: Zxid) -> Self {
+        // Such a zxid names no transaction, so the follower has nothing to take back.
+        let begins_epoch = peer.counter() == 0;
+        match neighbours {
+            (Some(before), _) if before == peer => Self::Prefix,
+            (Some(_), Some(_)) if begins_epoch => Self::Prefix,
+            (Some(before), Some(after)) if after.epoch() == peer.epoch() => {
+                Self::ForksAfter(before)
             }
-            if is_new_epoch {
-                packets.push(Quorum::Diff { zxid: max });
-            } else if zxid.epoch() == peer.epoch() {
-                packets.push(Quorum::Trunc { zxid: previous? });
-            } else {
-                return None;
-            }
+            (_, None) if peer > top && !begins_epoch => Self::ForksAfter(top),
+            _ => Self::Unknown,
         }
-        packets.push(Quorum::Proposal(proposal.clone()));
-        packets.push(Quorum::Commit { zxid });
     }
-    Some(packets)
 }
 
 #[cfg(test)]
@@ -76,7 +68,7 @@ mod tests {
     use crate::model::protocol::{ErrorCode, SessionId};
     use crate::model::storage::Storage;
     use crate::model::tree::DataTree;
-    use crate::model::txn::Txn;
+    use crate::model::txn::{Proposal, Txn};
 
     fn proposal(zxid: Zxid) -> Arc<Proposal> {
         let txn = Txn::Error(ErrorCode::NoNode);

@@ -75,16 +75,22 @@ impl Options {
     /// Source: `zsetAdd`.
     fn score(self, old: Option<Double>, given: Double) -> Result<Option<Double>, Reply> {
         const NOT_A_NUMBER: Reply = Reply::error("ERR resulting score is not a number (NaN)");
-        let Some(old) = old else { return Ok((!self.only_old).then_some(given)) };
-        if self.only_new {
-            return Ok(None);
-        }
-        let new = match self.increments {
-            true => given.checked_add(old).ok_or(NOT_A_NUMBER)?,
-            false => given,
+        let candidate = match old {
+            // `NX` ignores an existing member, so its sum cannot fail.
+            Some(old) if self.increments && !self.only_new => {
+                given.checked_add(old).ok_or(NOT_A_NUMBER)?
+            }
+            _ => given,
         };
-        let is_refused = self.only_less && new >= old || self.only_greater && new <= old;
-        Ok((!is_refused).then_some(new))
+        Ok(self.allow(old, candidate).then_some(candidate))
+    }
+
+    fn allow(self, old: Option<Double>, new: Double) -> bool {
+        match old {
+            None => !self.only_old,
+            Some(_) if self.only_new => false,
+            Some(old) => (new > old || !self.only_greater) && (new < old || !self.only_less),
+        }
     }
 }
 

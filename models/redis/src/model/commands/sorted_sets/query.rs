@@ -57,38 +57,43 @@ struct Query {
 
 impl Query {
     /// Reads the options. A command that says `by` or the direction itself takes no option for it.
-    fn parse(options: &[Bytes], by: Option<By>, reverse: Option<bool>) -> Result<Self, Reply> {
-        let (mut chosen, mut is_reverse) = (by, reverse);
+    fn parse(
+        options: &[Bytes],
+        mut by: Option<By>,
+        mut reverse: Option<bool>,
+    ) -> Result<Self, Reply> {
         let (mut with_scores, mut offset, mut limit) = (false, 0, -1);
-        let mut rest = options;
-        while let [option, after @ ..] = rest {
-            let is = |name| is_option(option, name);
-            rest = after;
-            match after {
-                _ if is("withscores") => with_scores = true,
-                [start, most, after @ ..] if is("limit") => {
-                    (offset, limit, rest) = (integer(start)?, integer(most)?, after);
+        let mut words = options.iter();
+        while let Some(word) = words.next() {
+            let is = |name| is_option(word, name);
+            match () {
+                () if is("byscore") => choose_once(&mut by, By::Score)?,
+                () if is("bylex") => choose_once(&mut by, By::Word)?,
+                () if is("rev") => choose_once(&mut reverse, true)?,
+                () if is("limit") => {
+                    let (skipped, wanted) = words.next().zip(words.next()).ok_or(SYNTAX_ERROR)?;
+                    (offset, limit) = (integer(skipped)?, integer(wanted)?);
                 }
-                _ if is_reverse.is_none() && is("rev") => is_reverse = Some(true),
-                _ if chosen.is_none() && is("bylex") => chosen = Some(By::Word),
-                _ if chosen.is_none() && is("byscore") => chosen = Some(By::Score),
-                _ => return Err(SYNTAX_ERROR),
+                () if is("withscores") => with_scores = true,
+                () => return Err(SYNTAX_ERROR),
             }
         }
-        let by = chosen.unwrap_or(By::Rank);
-        if limit != -1 && by == By::Rank {
-            return Err(Reply::error(
+        let (by, is_reverse) = (by.unwrap_or(By::Rank), reverse.unwrap_or(false));
+        Self { by, is_reverse, with_scores, offset, limit }.checked()
+    }
+
+    /// Refuses options that do not go together.
+    fn checked(self) -> Result<Self, Reply> {
+        match self.by {
+            By::Word if self.with_scores => Err(Reply::error(
+                "ERR syntax error, WITHSCORES not supported in combination with BYLEX",
+            )),
+            By::Rank if self.limit != -1 => Err(Reply::error(
                 "ERR syntax error, LIMIT is only supported in combination with either BYSCORE or \
                  BYLEX",
-            ));
+            )),
+            _ => Ok(self),
         }
-        if with_scores && by == By::Word {
-            return Err(Reply::error(
-                "ERR syntax error, WITHSCORES not supported in combination with BYLEX",
-            ));
-        }
-        let is_reverse = is_reverse.unwrap_or(false);
-        Ok(Self { by, is_reverse, with_scores, offset, limit })
     }
 
     /// The members of a part that are asked for.
@@ -98,6 +103,13 @@ impl Query {
         let number = |it: i64| usize::try_from(it).unwrap_or(usize::MAX);
         let found = part.of(set, self.is_reverse).into_iter();
         found.skip(number(self.offset)).take(number(self.limit)).collect()
+    }
+}
+
+fn choose_once<T>(choice: &mut Option<T>, value: T) -> Result<(), Reply> {
+    match choice.replace(value) {
+        None => Ok(()),
+        Some(_) => Err(SYNTAX_ERROR),
     }
 }
 

@@ -28,6 +28,48 @@ pub(super) enum Family {
     Get,
 }
 
+/// An option without its value.
+#[derive(Clone, Copy)]
+enum Keyword {
+    Expire(Since, Unit),
+    KeepTtl,
+    Persist,
+    Nx,
+    Xx,
+    Compare { is_equal: bool },
+    Get,
+}
+
+impl Keyword {
+    /// Refuses a word that this command does not have in this release.
+    fn read(word: &[u8], family: Family, release: Release) -> Result<Self, Reply> {
+        if let Some((since, unit)) = expire_option(word) {
+            return Ok(Self::Expire(since, unit));
+        }
+        let is = |name| is_option(word, name);
+        match family {
+            Family::Get if is("persist") => Ok(Self::Persist),
+            Family::Set if is("nx") => Ok(Self::Nx),
+            Family::Set if is("xx") => Ok(Self::Xx),
+            Family::Set if is("get") => Ok(Self::Get),
+            Family::Set if is("keepttl") => Ok(Self::KeepTtl),
+            Family::Set if is("ifeq") && release.has(Feature::SetIfEqual) => {
+                Ok(Self::Compare { is_equal: true })
+            }
+            Family::Set if is("ifne") && is_lenient(release) => {
+                Ok(Self::Compare { is_equal: false })
+            }
+            Family::Set if is_lenient(release) => refuse_digest(word).and(Err(SYNTAX_ERROR)),
+            _ => Err(SYNTAX_ERROR),
+        }
+    }
+}
+
+/// Redis has both comparisons, and accepts more options behind one. Valkey has only `IFEQ`.
+const fn is_lenient(release: Release) -> bool {
+    release.has(Feature::SetIfEqual) && release.has(Feature::SetIfNotEqual)
+}
+
 impl<'a> Options<'a> {
     /// Source: `t_string.c`, `parseExtendedStringArgumentsOrReply`. The same kind of expiry may
     /// be given twice, and the last one counts; different kinds may not be mixed.
@@ -36,49 +78,45 @@ impl<'a> Options<'a> {
         family: Family,
         release: Release,
     ) -> Result<Self, Reply> {
-        let mut options = Self::default();
-        let mut rest = arguments;
-        let compares = family == Family::Set && release.has(Feature::SetIfEqual);
-        // Redis takes a condition twice, and `NX` or `XX` after one. Valkey takes neither.
-        let is_lenient = compares && release.has(Feature::SetIfNotEqual);
-        while let [option, after @ ..] = rest {
-            rest = after;
-            let is = |name| is_option(option, name);
-            let takes_condition =
-                family == Family::Set && (is_lenient || options.condition.is_none());
-            if takes_condition && is("nx") && !options.xx {
-                options.nx = true;
-            } else if takes_condition && is("xx") && !options.nx {
-                options.xx = true;
-            } else if family == Family::Set && is("get") {
-                options.get = true;
-            } else if family == Family::Set && is("keepttl") && options.expire.is_none() {
-                options.keep_ttl = true;
-            } else if family == Family::Get && is("persist") && options.expire.is_none() {
-                options.persist = true;
-            } else if takes_condition && (compares && is("ifeq") || is_lenient && is("ifne")) {
-                let (is_equal, value) = (is("ifeq"), rest.split_off_first().ok_or(SYNTAX_ERROR)?);
-                let earlier = options.condition.replace(Condition { is_equal, value });
-                if options.nx || options.xx || earlier.is_some_and(|it| it.is_equal != is_equal) {
-                    return Err(SYNTAX_ERROR);
+        let (mut options, mut words) = (Self::default(), arguments.iter());
+        while let Some(word) = words.next() {
+            let keyword = Keyword::read(word, family, release)?;
+            if options.rule_out(keyword, release) {
+                return Err(SYNTAX_ERROR);
+            }
+            let mut value = || words.next().ok_or(SYNTAX_ERROR);
+            match keyword {
+                Keyword::Expire(since, unit) => options.expire = Some((since, unit, value()?)),
+                Keyword::KeepTtl => options.keep_ttl = true,
+                Keyword::Persist => options.persist = true,
+                Keyword::Nx => options.nx = true,
+                Keyword::Xx => options.xx = true,
+                Keyword::Compare { is_equal } => {
+                    options.condition = Some(Condition { is_equal, value: value()? })
                 }
-            } else {
-                if is_lenient {
-                    refuse_digest(option)?;
-                }
-                let kind = expire_option(option).ok_or(SYNTAX_ERROR)?;
-                let [time, after @ ..] = rest else {
-                    return Err(SYNTAX_ERROR);
-                };
-                let other = |(since, unit, _)| (since, unit) != kind;
-                if options.keep_ttl || options.persist || options.expire.is_some_and(other) {
-                    return Err(SYNTAX_ERROR);
-                }
-                options.expire = Some((kind.0, kind.1, time));
-                rest = after;
+                Keyword::Get => options.get = true,
             }
         }
         Ok(options)
+    }
+
+    /// Whether the options so far forbid the next one.
+    fn rule_out(&self, next: Keyword, release: Release) -> bool {
+        let has_final_condition = self.condition.is_some() && !is_lenient(release);
+        match next {
+            Keyword::Expire(since, unit) => {
+                let has_other_kind = self.expire.is_some_and(|it| (it.0, it.1) != (since, unit));
+                has_other_kind || self.keep_ttl || self.persist
+            }
+            Keyword::KeepTtl | Keyword::Persist => self.expire.is_some(),
+            Keyword::Nx => self.xx || has_final_condition,
+            Keyword::Xx => self.nx || has_final_condition,
+            Keyword::Compare { is_equal } => {
+                let has_opposite = self.condition.is_some_and(|it| it.is_equal != is_equal);
+                has_opposite || self.nx || self.xx || has_final_condition
+            }
+            Keyword::Get => false,
+        }
     }
 
     /// When the key is to expire, in Unix milliseconds.

@@ -175,35 +175,49 @@ impl DataTree {
 
     /// Source: `DataTree.java`, `createNode`.
     fn create(&mut self, path: &Path, node: Node, creations: i32) -> Result<Stat, ErrorCode> {
-        let parent = path::parent(path).and_then(|parent| self.nodes.get_mut(parent));
-        let parent = parent.ok_or(ErrorCode::NoNode)?;
-        if !parent.add_child(path::name(path)) {
+        let parent = self.parent_mut(path)?;
+        let is_new_name = parent.add_child(path::name(path));
+        if !is_new_name {
             return Err(ErrorCode::NodeExists);
         }
+        // An old transaction that is applied again must not set the parent back.
         if creations > parent.stat.creations {
-            parent.stat.creations = creations;
-            parent.stat.pzxid = node.stat.czxid;
-        }
-        let owner = node.stat.ephemeral_owner;
-        if owner != SessionId::NONE {
-            self.ephemerals.get_or_default(owner).insert(path.clone());
+            parent.stat = Persisted { creations, pzxid: node.stat.czxid, ..parent.stat };
         }
         let stat = node.stat();
-        self.nodes.insert(path.clone(), node);
+        self.store(path.clone(), node);
         Ok(stat)
     }
 
     /// Source: `DataTree.java`, `deleteNode`.
     fn delete(&mut self, path: &str, zxid: Zxid) -> Result<(), ErrorCode> {
-        let parent = path::parent(path).and_then(|parent| self.nodes.get_mut(parent));
-        let parent = parent.ok_or(ErrorCode::NoNode)?;
+        // The parent records the deletion even if the node is gone already.
+        let parent = self.parent_mut(path)?;
+        parent.stat.pzxid = zxid.max(parent.stat.pzxid);
         parent.remove_child(path::name(path));
-        parent.stat.pzxid = parent.stat.pzxid.max(zxid);
-        let node = self.nodes.remove(path).ok_or(ErrorCode::NoNode)?;
+        self.discard(path)
+    }
+
+    fn parent_mut(&mut self, path: &str) -> Result<&mut Node, ErrorCode> {
+        path::parent(path).and_then(|parent| self.nodes.get_mut(parent)).ok_or(ErrorCode::NoNode)
+    }
+
+    /// Records a node under its path, and under its owner if it has one.
+    fn store(&mut self, path: Path, node: Node) {
         let owner = node.stat.ephemeral_owner;
-        if let Some(of_session) = self.ephemerals.get_mut(&owner) {
-            of_session.remove(path);
-            if of_session.is_empty() {
+        if owner != SessionId::NONE {
+            self.ephemerals.get_or_default(owner).insert(path.clone());
+        }
+        self.nodes.insert(path, node);
+    }
+
+    /// Undoes [`Self::store`].
+    fn discard(&mut self, path: &str) -> Result<(), ErrorCode> {
+        let owner = self.nodes.remove(path).ok_or(ErrorCode::NoNode)?.stat.ephemeral_owner;
+        if let Some(owned) = self.ephemerals.get_mut(&owner) {
+            owned.remove(path);
+            // A tree has to equal its snapshot, which has no empty sets.
+            if owned.is_empty() {
                 self.ephemerals.remove(&owner);
             }
         }

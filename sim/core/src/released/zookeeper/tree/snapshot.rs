@@ -49,11 +49,7 @@ impl DataTree {
             let parent = self.nodes.get_mut(path::parent(&path)?)?;
             parent.add_child(path::name(&path));
         }
-        let owner = node.stat.ephemeral_owner;
-        if owner != SessionId::NONE {
-            self.ephemerals.get_or_default(owner).insert(path.clone());
-        }
-        self.nodes.insert(path, node);
+        self.store(path, node);
         Some(())
     }
 }
