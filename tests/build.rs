@@ -1,8 +1,23 @@
-//! Chooses the tier of the tests: an optimised build has the second tier too.
+//! Chooses the tier of the tests, and writes a test for each scenario of the corpus.
 
-fn main() {
+use std::path::Path;
+use std::{env, fs, io};
+
+use fencepost_corpus::SCENARIOS;
+
+fn main() -> io::Result<()> {
     println!("cargo::rerun-if-changed=build.rs");
-    if std::env::var("PROFILE").is_ok_and(|profile| profile == "release") {
+    // An optimised build has the second tier too.
+    if env::var("PROFILE").is_ok_and(|profile| profile == "release") {
         println!("cargo::rustc-cfg=long_tests");
     }
+    let mut tests = String::new();
+    for name in SCENARIOS.iter().map(|it| it.name) {
+        let test = name.replace(|it: char| !it.is_ascii_alphanumeric(), "_");
+        tests += &format!(
+            "#[test] fn {test}() {{ shows_what_it_says_and_looks_as_it_did({name:?}) }}\n"
+        );
+    }
+    let folder = env::var_os("OUT_DIR").ok_or(io::ErrorKind::NotFound)?;
+    fs::write(Path::new(&folder).join("corpus.rs"), tests)
 }

@@ -3,7 +3,7 @@
 use std::ops::Range;
 use std::time::Duration;
 
-use fencepost::claim::Claims as _;
+use fencepost::claim::{Claims as _, Sweep};
 use fencepost::corpus;
 use fencepost::judge::ViolationKind;
 use fencepost::scenario::{Backend, Recipe, Scenario};
@@ -11,6 +11,29 @@ use fencepost::scenario::{Backend, Recipe, Scenario};
 /// The seeds of a claim that takes long: `quick` seeds in `cargo test`, and `long` seeds in the second tier.
 pub const fn seeds(quick: u64, long: u64) -> Range<u64> {
     0..if cfg!(long_tests) { long } else { quick }
+}
+
+/// The seeds of a hunt that takes long. `cargo test` begins at the seed that is known to fail.
+pub const fn seeds_from(failing: u64, end: u64) -> Range<u64> {
+    (if cfg!(long_tests) { 0 } else { failing })..end
+}
+
+/// Sweeps for claims that take long.
+pub trait ByTier {
+    /// Takes two seeds in `cargo test`, and `long` seeds in the second tier.
+    fn sweep_by_tier(self, long: u64) -> Sweep;
+}
+
+impl ByTier for Scenario {
+    fn sweep_by_tier(self, long: u64) -> Sweep {
+        let sweep = self.sweep(seeds(2, long));
+        if cfg!(long_tests) { sweep } else { sweep.sample() }
+    }
+}
+
+/// One Redis, Sentinel, RedLock and ZooKeeper, each under its random faults.
+pub fn systems() -> [Scenario; 4] {
+    [Scenario::redis(), Scenario::sentinel(), Scenario::redlock(), Scenario::zookeeper()]
 }
 
 /// Three buyers who want three pieces and have half a minute.

@@ -27,6 +27,16 @@ fn the_race_never_oversells() {
 }
 
 #[test]
+#[ignore = "fails on purpose: another test runs it and reads its log"]
+fn two_claims_are_logged() {
+    if std::env::var_os(INSIDE).is_some() {
+        tracing_subscriber::fmt().with_ansi(false).init();
+        Scenario::redis().sweep(1..300).must_find(Oversell);
+        Scenario::redis().sweep(0..300).must_never(Oversell);
+    }
+}
+
+#[test]
 #[ignore = "the other tests run it and read what it says"]
 fn the_race_oversells() {
     race().sweep(0..200).must_find(Oversell);
@@ -159,4 +169,19 @@ fn a_claim_that_holds_counts_its_close_runs_and_warns_without_any() {
     let shown = String::from_utf8_lossy(&output.stderr);
     assert_eq!(shown.matches("says little").count(), 1, "{shown}");
     assert!(shown.contains("says little, because 0 of 3 runs"), "{shown}");
+}
+
+#[test]
+fn a_replay_logs_its_seed_once_for_each_claim_with_the_violations() {
+    let said = said(&test("two_claims_are_logged", &[("FENCEPOST_SEED", "0")]));
+    let log = Vec::from_iter(said.lines().filter(|it| it.contains(" INFO ")));
+    assert!(
+        said.contains("The smallest run") && log.iter().all(|it| it.contains("run{seed=0}")),
+        "{said}"
+    );
+    let run = Scenario::redis().run(0).expect("runs");
+    let count = |words| log.iter().filter(|it| it.contains(words)).count();
+    assert_eq!(count("lock granted"), 2 * run.holders().len());
+    assert_eq!(count("violation: "), 2 * run.verdict.violations.len());
+    assert!(count("kind=two-holders") > 0 && count("kind=oversell") > 0, "{said}");
 }

@@ -4,16 +4,13 @@
 //!
 //! ```
 //! use std::time::Duration;
-//! use fencepost_faults::{Action, Fault, Start};
+//! use fencepost_faults::{Fault, When, Who};
 //!
-//! let fault = Fault {
-//!     start: Start::At(Duration::from_secs(2)),
-//!     length: Some(Duration::from_secs(15)),
-//!     action: Action::Pause { node: "buyer-1".into() },
-//! };
-//! assert_eq!(fault.to_string(), "pause buyer-1 at 2s for 15s");
+//! let fault = Fault::pause(Who::Holder).at(When::StockSeen).lasting(Duration::from_secs(15));
+//! assert_eq!(fault.to_string(), "pause holder at anybody's stock-seen for 15s");
 //! ```
 
+mod calls;
 mod candidates;
 mod choices;
 mod describe;
@@ -28,6 +25,7 @@ mod stage;
 #[doc(hidden)]
 pub mod toml;
 
+pub use crate::calls::{When, Who};
 #[doc(hidden)]
 pub use crate::choices::{Choices, Enumerator, Recorded, Recorder};
 #[doc(hidden)]
@@ -37,5 +35,7 @@ pub use crate::draw::{Focus, RandomFaults, draw_fault};
 pub use crate::kind::FaultClass;
 pub use crate::kind::FaultKind;
 pub use crate::limits::FaultLimits;
+#[doc(hidden)]
+pub use crate::plan::REST;
 pub use crate::plan::{Action, Fault, Groups, HOLDER, MASTER, Plan, REQUESTER, Start, Trigger};
 pub use crate::stage::{FaultTargets, Stage};

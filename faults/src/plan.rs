@@ -20,6 +20,9 @@ pub const REQUESTER: &str = "requester";
 /// leader.
 pub const MASTER: &str = "master";
 
+/// In the second group of a fault: all nodes that the fault does not name, except the stores.
+pub const REST: &str = "rest";
+
 /// The faults of one run, in the order of the scenario file.
 pub type Plan = Vec<Fault>;
 
@@ -77,6 +80,18 @@ impl Action {
         let mut names = |side: &[String]| side.iter().map(|node| name(node)).collect();
         let whom = Groups { one: names(one), other: names(other) };
         self.kind().action(whom, details)
+    }
+
+    /// Returns the action with those of `nodes` that it does not name in the place of [`REST`]. `None` if that leaves
+    /// the second group empty.
+    #[doc(hidden)]
+    pub fn with_rest(&self, nodes: &[&str]) -> Option<Self> {
+        let ((one, other), details) = self.parts();
+        let named = self.nodes();
+        let rest = nodes.iter().copied().filter(|node| !named.contains(node));
+        let other = other.iter().map(String::as_str).filter(|node| *node != REST).chain(rest);
+        let whom = Groups { one: one.to_vec(), other: other.map(str::to_owned).collect() };
+        (!whom.other.is_empty()).then(|| self.kind().action(whom, details))
     }
 
     /// Returns the nodes by the side on which they are. A node that is itself the target is alone

@@ -140,8 +140,12 @@ pub mod world {
 /// ```
 pub mod prelude {
     #[doc(no_inline)]
+    pub use std::time::Duration;
+
+    #[doc(no_inline)]
     pub use crate::{
         claim::{Claims, Faults},
+        faults::{Fault, When, Who},
         judge::ViolationKind,
         own::{self, Node, OwnLock, ReleaseOutcome},
         report,

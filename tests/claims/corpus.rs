@@ -3,25 +3,29 @@
 //! seed, so they are left out.
 
 use fencepost::report;
-use fencepost_stories::corpus;
+use fencepost_stories::of_corpus;
+
+// A test for each scenario: `cargo test --test claims corpus::paused_holder`.
+include!(concat!(env!("OUT_DIR"), "/corpus.rs"));
+
+fn shows_what_it_says_and_looks_as_it_did(name: &str) {
+    let scenario = of_corpus(name);
+    assert!(scenario.expect.is_some(), "{name} says nothing about what to expect");
+    assert!(scenario.faults.len() <= 2, "{name} needs more than two faults");
+    let outcome = scenario.run(scenario.seed).expect("runs");
+    insta::assert_snapshot!(name, report::text(&scenario, &outcome));
+    assert!(
+        scenario.is_met_by(&outcome.verdict),
+        "{name} expects {:?} and shows {:?}",
+        scenario.expect,
+        outcome.verdict.kinds()
+    );
+    for fault in &outcome.run.faults {
+        assert!(fault.fired, "{name}: {} never fired", fault.fault);
+    }
+}
 
 #[test]
-fn every_scenario_shows_what_it_says_and_looks_as_it_did() {
-    let corpus = corpus();
-    assert!(corpus.len() >= 10, "only {} scenarios in seeds/", corpus.len());
-    for (name, scenario) in corpus {
-        assert!(scenario.expect.is_some(), "{name} says nothing about what to expect");
-        assert!(scenario.faults.len() <= 2, "{name} needs more than two faults");
-        let outcome = scenario.run(scenario.seed).expect("runs");
-        insta::assert_snapshot!(name.clone(), report::text(&scenario, &outcome));
-        assert!(
-            scenario.is_met_by(&outcome.verdict),
-            "{name} expects {:?} and shows {:?}",
-            scenario.expect,
-            outcome.verdict.kinds()
-        );
-        for fault in &outcome.run.faults {
-            assert!(fault.fired, "{name}: {} never fired", fault.fault);
-        }
-    }
+fn the_corpus_is_there() {
+    assert!(fencepost::corpus::scenarios().len() >= 10);
 }

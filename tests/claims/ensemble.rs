@@ -210,9 +210,10 @@ fn check(seed: u64) -> Shown {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn whatever_befalls_a_minority_nothing_that_was_answered_is_lost_and_no_server_differs() {
-    let Some(seeds) = Seeds::from_environment(0..100).range() else { return };
+    let Some(seeds) = Seeds::from_environment(fencepost_stories::seeds(4, 100)).range() else {
+        return;
+    };
     let runs = seeds.end() - seeds.start() + 1;
     let shown: Vec<Shown> = seeds.into_par_iter().map(check).collect();
     let (written, epochs) = shown
@@ -223,7 +224,6 @@ fn whatever_befalls_a_minority_nothing_that_was_answered_is_lost_and_no_server_d
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_same_seed_is_the_same_run() {
     assert_eq!(run(7).history.digest(), run(7).history.digest());
     assert_ne!(run(7).history.digest(), run(8).history.digest());

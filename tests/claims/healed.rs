@@ -13,6 +13,7 @@ use fencepost_faults::FaultKind::{
 use fencepost_faults::{Action, Fault, RandomFaults, Start, Trigger};
 use fencepost_models::locks::redis::RedisLockSettings;
 use fencepost_models::redis::server::{AppendFsync, Persistence, RedisSettings};
+use fencepost_stories::{ByTier as _, seeds};
 
 /// Three buyers who never run out of stock, under up to four faults of these kinds.
 fn busy_shop(kinds: &[FaultKind]) -> Scenario {
@@ -30,29 +31,25 @@ fn busy_shop(kinds: &[FaultKind]) -> Scenario {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_lock_with_a_lease_is_free_again_once_all_is_healed() {
     let kinds = [Pause, Crash, PowerLoss, Partition, Delay, DropConnection];
-    busy_shop(&kinds).sweep(0..150).must_never(StuckLock);
+    busy_shop(&kinds).sweep_by_tier(150).must_never(StuckLock);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn compare_and_delete_removes_nobody_elses_lock() {
     let kinds = [Pause, Crash, PowerLoss, Partition, Delay, DropConnection, ClockJump];
-    busy_shop(&kinds).sweep(0..150).must_never(ForeignRelease);
+    busy_shop(&kinds).sweep_by_tier(150).must_never(ForeignRelease);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn tokens_grow_for_as_long_as_redis_forgets_nothing() {
     let kinds = [Pause, Partition, Delay, DropConnection, ClockJump];
-    busy_shop(&kinds).sweep(0..150).must_never(TokenRegression);
+    busy_shop(&kinds).sweep_by_tier(150).must_never(TokenRegression);
     busy_shop(&[Crash, PowerLoss]).sweep(0..150).must_find(TokenRegression);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_lease_that_was_granted_under_a_clock_far_ahead_outlives_its_holder() {
     let set_ahead = Fault {
         start: Start::At(Duration::ZERO),
@@ -72,11 +69,10 @@ fn a_lease_that_was_granted_under_a_clock_far_ahead_outlives_its_holder() {
     };
     let quiet = || busy_shop(&[]).but(|s| s.random_faults = None);
     quiet().but(|s| s.faults = vec![set_ahead, death.clone()]).sweep(0..20).must_find(StuckLock);
-    quiet().but(|s| s.faults = vec![death]).sweep(0..20).must_never(StuckLock);
+    quiet().but(|s| s.faults = vec![death]).sweep_by_tier(20).must_never(StuckLock);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_redis_whose_fsync_takes_long_has_not_healed_before_it_is_done() {
     // Under seed 10 an fsync takes 20 s of a disk that is slow for 50 ms.
     let persistence = Persistence::Aof(AppendFsync::Always);
@@ -89,5 +85,5 @@ fn a_redis_whose_fsync_takes_long_has_not_healed_before_it_is_done() {
         s.shop.buyer.work = (Duration::from_millis(100), Duration::from_secs(1));
         s.random_faults = Some(RandomFaults { kinds: vec![SlowDisk], max: 3 });
     });
-    shop.sweep(0..150).must_never(StuckLock);
+    shop.sweep(seeds(11, 150)).must_never(StuckLock);
 }

@@ -9,6 +9,7 @@ use fencepost::scenario::{Recipe, Scenario};
 use fencepost_faults::{Action, Fault, Start, Trigger};
 use fencepost_models::locks::redis::RedisLockSettings;
 use fencepost_models::shop::buyer::LeaseCheck;
+use fencepost_stories::ByTier as _;
 
 const TTL: Duration = Duration::from_secs(10);
 const BUYER: &str = "buyer-1";
@@ -39,11 +40,10 @@ fn paused_at(event: &str, length: Duration) -> Scenario {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_pause_before_the_look_is_seen_and_nothing_is_written() {
     let paused = || paused_at("stock-seen", TTL * 3 / 2);
-    paused().sweep(0..200).must_never(Oversell);
-    paused().sweep(0..200).must_never(StaleWrite);
+    paused().sweep_by_tier(200).must_never(Oversell);
+    paused().sweep_by_tier(200).must_never(StaleWrite);
     paused().but(|s| s.shop.buyer.lease_check = LeaseCheck::None).sweep(0..200).must_find(Oversell);
 }
 
@@ -68,10 +68,9 @@ fn a_write_that_is_under_way_for_longer_than_the_lease_was_in_time_when_it_was_s
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_clock_that_runs_slow_believes_for_too_long() {
     let paused = || paused_at("stock-seen", Duration::from_millis(10_500));
-    paused().sweep(0..200).must_never(Oversell);
+    paused().sweep_by_tier(200).must_never(Oversell);
     let slow = Fault {
         start: Start::At(Duration::ZERO),
         length: None,

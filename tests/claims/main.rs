@@ -12,6 +12,7 @@ mod exports;
 mod first;
 mod first_look;
 mod found;
+mod guide_pause;
 mod guide_search;
 mod healed;
 mod jobs;
@@ -36,13 +37,16 @@ mod replicas;
 mod retries;
 mod roles;
 mod row_locks;
+mod run_ends_too_soon;
 mod semaphores;
 mod shrink;
 mod store_token;
+mod story_gaps;
 mod systems;
 mod timings;
 mod trace;
 mod two_stores;
+mod written_faults;
 mod zookeeper;
 
 /// The allocator of the command, which makes runs faster.

@@ -16,10 +16,14 @@ fn the_first_rust_test_has_ten_lines_and_runs_here() {
 }
 
 #[test]
-fn the_guides_search_runs_here() {
-    let (_, section) =
-        include_str!("../../docs/rust.md").split_once("### Search").expect("a heading");
-    assert!(include_str!("guide_search.rs").ends_with(first_block(section, "rust")));
+fn the_guides_fault_and_its_search_run_here() {
+    for (heading, test) in [
+        ("### Your own fault", include_str!("guide_pause.rs")),
+        ("### Search", include_str!("guide_search.rs")),
+    ] {
+        let (_, section) = include_str!("../../docs/rust.md").split_once(heading).expect(heading);
+        assert!(test.ends_with(first_block(section, "rust")), "{heading}");
+    }
 }
 
 #[test]

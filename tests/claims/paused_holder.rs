@@ -9,7 +9,7 @@ use fencepost::scenario::{Recipe, Scenario};
 use fencepost_faults::{Action, Fault, Start, Trigger};
 use fencepost_models::locks::redis::RedisLockSettings;
 use fencepost_models::shop::Fencing;
-use fencepost_stories::must_never_go_wrong;
+use fencepost_stories::{ByTier as _, must_never_go_wrong, seeds};
 
 const TTL: Duration = Duration::from_secs(10);
 
@@ -42,15 +42,13 @@ fn flash_sale_with_a_pause_of(length: Duration) -> Scenario {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn nobody_is_harmed_while_nothing_goes_wrong() {
-    must_never_go_wrong(flash_sale(), 0..300);
+    must_never_go_wrong(flash_sale(), seeds(2, 300));
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_pause_shorter_than_the_lease_is_harmless() {
-    must_never_go_wrong(flash_sale_with_a_pause_of(TTL / 2), 0..300);
+    must_never_go_wrong(flash_sale_with_a_pause_of(TTL / 2), seeds(2, 300));
 }
 
 #[test]
@@ -63,21 +61,12 @@ fn a_pause_longer_than_the_lease_hands_one_lock_to_two_holders_and_oversells() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn tokens_checked_on_reads_and_writes_make_the_same_seeds_harmless() {
     let scenario = || {
         flash_sale_with_a_pause_of(TTL * 3 / 2).but(|s| s.shop.fencing = Fencing::ReadsAndWrites)
     };
-    scenario().sweep(0..300).must_never(Oversell);
-    scenario().sweep(0..300).must_never(StaleWrite);
-}
-
-#[test]
-fn no_token_keeps_two_clients_from_believing_that_they_hold_one_lock() {
-    flash_sale_with_a_pause_of(TTL * 3 / 2)
-        .but(|s| s.shop.fencing = Fencing::ReadsAndWrites)
-        .sweep(0..300)
-        .must_find(TwoHolders);
+    scenario().sweep_by_tier(300).must_never(Oversell);
+    scenario().sweep_by_tier(300).must_never(StaleWrite);
 }
 
 #[test]

@@ -10,6 +10,7 @@ use fencepost::world::history::Event;
 use fencepost_faults::{Action, Fault, Start, Trigger};
 use fencepost_models::locks::redis::RedisLockSettings;
 use fencepost_models::redis::server::{AppendFsync, Persistence, RedisSettings};
+use fencepost_stories::ByTier as _;
 
 const NONE: Persistence = Persistence::None;
 const NO: Persistence = Persistence::Aof(AppendFsync::No);
@@ -62,22 +63,20 @@ fn a_crash_takes_the_lock_from_a_redis_that_keeps_nothing() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_crash_takes_nothing_that_was_acknowledged_under_any_policy() {
     for policy in [NO, EVERY_SECOND, ALWAYS] {
-        away(policy, INSTANT, crash()).sweep(0..100).must_never(TwoHolders);
+        away(policy, INSTANT, crash()).sweep_by_tier(100).must_never(TwoHolders);
     }
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_power_loss_takes_what_was_not_synced() {
     for policy in [NO, EVERY_SECOND] {
         away(policy, INSTANT, power_loss()).sweep(0..100).must_find(TwoHolders);
     }
     away(NO, SECOND * 3, power_loss()).sweep(0..100).must_find(TwoHolders);
-    away(EVERY_SECOND, SECOND * 3, power_loss()).sweep(0..100).must_never(TwoHolders);
-    away(ALWAYS, INSTANT, power_loss()).sweep(0..100).must_never(TwoHolders);
+    away(EVERY_SECOND, SECOND * 3, power_loss()).sweep_by_tier(100).must_never(TwoHolders);
+    away(ALWAYS, INSTANT, power_loss()).sweep_by_tier(100).must_never(TwoHolders);
 }
 
 #[test]
@@ -97,7 +96,6 @@ fn a_clock_that_was_set_back_keeps_everysec_from_syncing() {
 /// The fsync of the first grant hangs. Meanwhile the lock is given back and granted once more: those
 /// writes wait for the fsync, their replies do not. After the crash Redis has the first grant again.
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn while_an_fsync_hangs_a_crash_takes_what_was_acknowledged() {
     let mut crash = after_the_grant(INSTANT, Duration::from_millis(100), crash());
     if let Start::When(trigger) = &mut crash.start {
@@ -109,12 +107,11 @@ fn while_an_fsync_hangs_a_crash_takes_what_was_acknowledged() {
     });
     let hangs = after_the_grant(INSTANT, SECOND * 2, slow_disk(SECOND * 8));
     scenario.clone().but(|s| s.faults.push(hangs)).sweep(0..100).must_find(TwoHolders);
-    scenario.sweep(0..100).must_never(TwoHolders);
+    scenario.sweep_by_tier(100).must_never(TwoHolders);
 }
 
 /// The time to live runs while the grant waits for the disk, and the next grant does not wait.
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn with_always_a_disk_that_hangs_for_a_moment_hands_one_lock_to_two_holders() {
     let scenario = |by: Duration| {
         slow_buyers(ALWAYS).but(|s| {
@@ -130,7 +127,7 @@ fn with_always_a_disk_that_hangs_for_a_moment_hands_one_lock_to_two_holders() {
         })
     };
     scenario(SECOND * 3).sweep(0..100).must_find(TwoHolders);
-    scenario(Duration::from_millis(100)).sweep(0..100).must_never(TwoHolders);
+    scenario(Duration::from_millis(100)).sweep_by_tier(100).must_never(TwoHolders);
 }
 
 /// What has come in while it was stopped is handled late, by the clock as it is then.

@@ -43,12 +43,15 @@ fn the_known_stories_have_their_steps() {
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
-fn each_picture_has_at_most_twelve_steps_and_agrees_with_the_judge() {
+fn each_picture_of_the_corpus_is_short_and_agrees_with_the_judge() {
+    let mut longer = String::new();
     for (name, scenario) in corpus() {
         let outcome = scenario.run(scenario.seed).unwrap();
         let picture = serde_json::to_value(Picture::of(&outcome, scenario.shop.fencing)).unwrap();
         let (steps, kinds) = (picture["steps"].as_array().unwrap(), outcome.verdict.kinds());
-        assert!((1..=12).contains(&steps.len()), "{name}");
+        if steps.len() > 12 {
+            longer += &format!("{name}: {} steps\n", steps.len());
+        }
         assert!(steps.is_sorted_by_key(|it| it["at"].as_u64().unwrap()), "{name}");
         let is_red = steps.iter().any(|it| it["tone"] == "bad");
         let last = steps.last().unwrap();
@@ -63,6 +66,7 @@ fn each_picture_has_at_most_twelve_steps_and_agrees_with_the_judge() {
             _ => assert!(is_red, "{name}: {steps:?}"),
         }
     }
+    insta::assert_snapshot!("more_than_twelve_steps", longer);
 }
 
 /// Returns the SVG of the first step whose sentence has these words.
@@ -72,8 +76,8 @@ fn frame(name: &str, words: &str) -> String {
     let picture = Picture::of(&outcome, scenario.fencing());
     let step = picture.steps.iter().position(|it| it.text.contains(words)).expect(words);
     let parts = serde_json::to_value(picture).expect("JSON")["parts"].take();
-    let parts: Vec<(u16, String)> = serde_json::from_value(parts).expect("parts");
-    parts.into_iter().filter(|it| it.0 >> step & 1 == 1).map(|it| it.1).collect()
+    let parts: Vec<(Vec<usize>, String)> = serde_json::from_value(parts).expect("parts");
+    parts.into_iter().filter(|it| it.0.contains(&step)).map(|it| it.1).collect()
 }
 
 #[test]

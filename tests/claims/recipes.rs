@@ -9,7 +9,7 @@ use fencepost_faults::{Action, Fault, Start, Trigger};
 use fencepost_models::locks::jvm::JvmLockSettings;
 use fencepost_models::locks::redis::RedisLockSettings;
 use fencepost_models::shop::Fencing;
-use fencepost_stories::of_corpus;
+use fencepost_stories::{ByTier as _, of_corpus};
 
 const TTL: Duration = Duration::from_secs(10);
 
@@ -90,11 +90,10 @@ fn late_release(recipe: fn(RedisLockSettings) -> Recipe) -> Scenario {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_late_plain_del_lets_a_third_one_in_and_a_compare_and_delete_does_not() {
     late_release(Recipe::SetNxPlainDel).sweep(0..80).must_find(Oversell);
-    late_release(Recipe::SetNx).sweep(0..80).must_never(Oversell);
-    late_release(Recipe::SetNx).sweep(0..80).must_never(StaleWrite);
+    late_release(Recipe::SetNx).sweep_by_tier(80).must_never(Oversell);
+    late_release(Recipe::SetNx).sweep_by_tier(80).must_never(StaleWrite);
 }
 
 #[test]
@@ -104,13 +103,12 @@ fn a_release_in_two_steps_removes_another_clients_lock_and_one_step_does_not() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn only_a_renewal_that_looks_tells_a_holder_in_time_that_it_has_lost_the_lock() {
     for blind in ["renewal-expires", "renewal-sets-again", "renewal-retakes"] {
         of_corpus(blind).sweep(0..40).must_find(Oversell);
     }
     for cure in ["renewal-compares", "renewal-sets-again-cure", "renewal-retakes-cure"] {
-        of_corpus(cure).sweep(0..40).must_never(Oversell);
+        of_corpus(cure).sweep_by_tier(40).must_never(Oversell);
     }
 }
 

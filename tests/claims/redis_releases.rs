@@ -10,7 +10,7 @@ use fencepost::world::SimTime;
 use fencepost_faults::{FaultKind, RandomFaults, Start};
 use fencepost_models::note::Note;
 use fencepost_models::redis::{Feature, Release};
-use fencepost_stories::of_corpus;
+use fencepost_stories::{ByTier as _, of_corpus};
 
 fn text(backend: &str, lock: &str) -> String {
     format!(
@@ -87,19 +87,17 @@ fn under(name: &str, kinds: &[FaultKind]) -> Scenario {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn no_power_loss_takes_back_a_token_that_waitaof_has_confirmed() {
     let kinds = [FaultKind::PowerLoss, FaultKind::Crash, FaultKind::SlowDisk];
     under("ifeq-power-loss", &kinds).sweep(0..200).must_find(TokenRegression);
-    under("ifeq-power-loss-waitaof", &kinds).sweep(0..200).must_never(TokenRegression);
+    under("ifeq-power-loss-waitaof", &kinds).sweep_by_tier(200).must_never(TokenRegression);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn no_pause_between_the_commands_disorders_tokens_or_releases_anothers_lock() {
     let scenario = under("ifeq-paused-holder-fenced", &[FaultKind::Pause, FaultKind::HoldMessage]);
     for kind in [TokenRegression, ForeignRelease, Oversell] {
-        scenario.clone().sweep(0..100).must_never(kind);
+        scenario.clone().sweep_by_tier(100).must_never(kind);
     }
 }
 

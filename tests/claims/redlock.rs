@@ -1,4 +1,4 @@
-//! RedLock: what it keeps its promise under, and what it does not. A few hundred seeds each;
+//! RedLock: what it keeps its promise under, and what it does not.
 //! `FENCEPOST_SEEDS=0..100000 .ci/long --test claims redlock::` is the long suite.
 
 use std::time::Duration;
@@ -11,6 +11,7 @@ use fencepost_models::locks::redlock::{AskNodes, RedlockSettings, Tokens, WaitFo
 use fencepost_models::redis::server::{AppendFsync, Persistence, RedisSettings};
 use fencepost_models::shop::Fencing;
 use fencepost_models::shop::buyer::LeaseCheck;
+use fencepost_stories::{ByTier as _, seeds_from};
 
 /// What RedLock is made for: processes and hosts that fail, and networks. Clocks are good, and nobody
 /// stops.
@@ -60,15 +61,13 @@ fn redlock(scenario: &mut Scenario) -> &mut RedlockSettings {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn good_clocks_and_synced_votes_never_have_two_holders() {
     for servers in [3, 5, 7] {
-        with_faults(synced(servers), &PROMISED).sweep(0..200).must_never(TwoHolders);
+        with_faults(synced(servers), &PROMISED).sweep_by_tier(200).must_never(TwoHolders);
     }
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn nor_do_they_however_the_nodes_are_asked_and_with_leases_that_are_extended() {
     let ways: [fn(&mut RedlockSettings); 3] = [
         |lock| lock.ask = AskNodes::InTurn,
@@ -77,14 +76,13 @@ fn nor_do_they_however_the_nodes_are_asked_and_with_leases_that_are_extended() {
     ];
     for way in ways {
         let sale = synced(5).but(|s| way(redlock(s)));
-        with_faults(sale, &PROMISED).sweep(0..100).must_never(TwoHolders);
+        with_faults(sale, &PROMISED).sweep_by_tier(100).must_never(TwoHolders);
     }
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn while_nothing_goes_wrong_nothing_is_wrong() {
-    synced(5).sweep(0..100).must_hold("a sale without a fault is right", |outcome| {
+    synced(5).sweep_by_tier(100).must_hold("a sale without a fault is right", |outcome| {
         match outcome.verdict.violations.first() {
             Some(violation) => Err(violation.detail.clone()),
             None if outcome.verdict.books.sold < 10 => {
@@ -96,49 +94,49 @@ fn while_nothing_goes_wrong_nothing_is_wrong() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_clock_that_jumps_makes_two_majorities() {
     let kinds = [FaultKind::ClockJump, FaultKind::Partition];
-    with_faults(synced(5), &kinds).sweep(0..2_000).must_find(TwoHolders);
-    with_faults(synced(5), &[FaultKind::ClockJump]).sweep(0..2_000).must_find(TwoHolders);
+    with_faults(synced(5), &kinds).sweep(seeds_from(50, 2_000)).must_find(TwoHolders);
+    with_faults(synced(5), &[FaultKind::ClockJump])
+        .sweep(seeds_from(9, 2_000))
+        .must_find(TwoHolders);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn votes_that_a_restart_forgets_are_given_twice_and_a_delayed_restart_forgets_none() {
     let kinds = [FaultKind::Crash, FaultKind::PowerLoss, FaultKind::Partition];
     let forgets = || with_faults(sale(3, Persistence::None), &kinds);
-    forgets().sweep(0..2_000).must_find(TwoHolders);
+    forgets().sweep(seeds_from(18, 2_000)).must_find(TwoHolders);
     let delayed = |s: &mut Scenario| match &mut s.backend {
         Some(Backend::RedisIndependent(masters)) => masters.restart_delay = Duration::from_secs(6),
         other => panic!("{other:?}"),
     };
-    forgets().but(delayed).sweep(0..300).must_never(TwoHolders);
+    forgets().but(delayed).sweep_by_tier(300).must_never(TwoHolders);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_pause_finds_the_holder_who_does_not_look() {
     let pauses = || with_faults(synced(5), &[FaultKind::Pause]);
-    pauses().but(|s| s.shop.buyer.lease_check = LeaseCheck::None).sweep(0..300).must_find(Oversell);
-    pauses().sweep(0..300).must_find(TwoHolders);
+    pauses()
+        .but(|s| s.shop.buyer.lease_check = LeaseCheck::None)
+        .sweep(seeds_from(13, 300))
+        .must_find(Oversell);
+    pauses().sweep(seeds_from(20, 300)).must_find(TwoHolders);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_random_value_as_a_token_goes_back_without_any_fault() {
     let values = |s: &mut Scenario| {
         redlock(s).token = Tokens::ValueAsToken;
         s.shop.fencing = Fencing::ReadsAndWrites;
     };
     synced(5).but(values).sweep(0..20).must_find(TokenRegression);
-    synced(5).sweep(0..20).must_hold("no token goes back", |outcome| {
+    synced(5).sweep_by_tier(20).must_hold("no token goes back", |outcome| {
         outcome.verdict.first(TokenRegression).map_or(Ok(()), |it| Err(it.detail.clone()))
     });
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_store_without_power_makes_a_holder_wait_for_longer_than_its_lease() {
     let sale = |lease_check| {
         with_faults(synced(5), &[FaultKind::PowerLoss]).but(|s| {
@@ -149,5 +147,5 @@ fn a_store_without_power_makes_a_holder_wait_for_longer_than_its_lease() {
     let found = sale(LeaseCheck::None).sweep(0..200).must_find(TwoHolders).shrunk_to(1);
     let left = found.scenario.faults.first().map(ToString::to_string);
     assert!(left.is_some_and(|fault| fault.starts_with("power-loss store")), "not a lock server");
-    sale(LeaseCheck::Throughout).sweep(0..200).must_never(TwoHolders);
+    sale(LeaseCheck::Throughout).sweep_by_tier(200).must_never(TwoHolders);
 }

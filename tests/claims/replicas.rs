@@ -15,7 +15,7 @@ use fencepost_models::locks::redis::RedisLockSettings;
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::{Name, Note};
 use fencepost_models::redis::cluster::ClusterSettings;
-use fencepost_stories::sale;
+use fencepost_stories::{ByTier as _, sale, seeds_from};
 
 /// A master with two replicas and three Sentinels that react sooner than by default.
 fn sentinels() -> Backend {
@@ -57,7 +57,6 @@ fn has_work(kind: &FaultKind) -> bool {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn while_nothing_goes_wrong_every_lock_sells_what_there_is_and_no_more() {
     let is_right = |outcome: &Outcome| {
         let sold = outcome.verdict.books.sold;
@@ -71,17 +70,18 @@ fn while_nothing_goes_wrong_every_lock_sells_what_there_is_and_no_more() {
         Recipe::list().iter().filter(|lock| lock.key().is_some() && lock.fits(Some(&cluster())))
     {
         for backend in [sentinels(), cluster()] {
-            sale(lock.clone(), backend).sweep(0..40).must_hold("a quiet sale is right", is_right);
+            sale(lock.clone(), backend)
+                .sweep_by_tier(40)
+                .must_hold("a quiet sale is right", is_right);
         }
     }
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_hunt_finds_two_holders_and_tokens_that_go_back() {
-    for kind in [TwoHolders, TokenRegression] {
-        for backend in [sentinels(), cluster()] {
-            in_bad_times(backend, |_| true).sweep(0..2_000).must_find(kind);
+    for (kind, seeds) in [(TwoHolders, [31, 22]), (TokenRegression, [31, 5])] {
+        for (backend, seed) in [sentinels(), cluster()].into_iter().zip(seeds) {
+            in_bad_times(backend, |_| true).sweep(seeds_from(seed, 2_000)).must_find(kind);
         }
     }
 }
@@ -187,11 +187,10 @@ fn replicas_follow(history: &History) -> Result<(), String> {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_replica_in_step_has_what_its_master_had_and_never_goes_back() {
     for backend in [sentinels(), cluster()] {
         let follows = |outcome: &Outcome| replicas_follow(&outcome.run.history);
-        in_bad_times(backend, has_work).sweep(0..100).must_hold("a replica follows", follows);
+        in_bad_times(backend, has_work).sweep_by_tier(100).must_hold("a replica follows", follows);
     }
 }
 
@@ -222,11 +221,10 @@ fn one_leader_an_epoch(outcome: &Outcome) -> Result<(), String> {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn no_two_sentinels_lead_in_one_epoch() {
     // Whoever is told to fail over by command asks for nobody's vote.
     in_bad_times(sentinels(), |kind| *kind != Failover)
-        .sweep(0..150)
+        .sweep_by_tier(150)
         .must_hold("an epoch has one leader", one_leader_an_epoch);
 }
 
@@ -249,32 +247,29 @@ fn one_winner_an_epoch_and_shard(outcome: &Outcome) -> Result<(), String> {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn no_two_nodes_of_a_shard_are_elected_in_one_epoch() {
     in_bad_times(cluster(), has_work)
-        .sweep(0..100)
+        .sweep_by_tier(100)
         .must_hold("a shard's epoch has one winner", one_winner_an_epoch_and_shard);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn once_all_is_healed_somebody_grants_the_lock_again() {
     // A clock that was set far ahead lets leases live for as long.
     let kinds = |kind: &FaultKind| !matches!(kind, ClockJump | ClockDrift | SlowDisk);
     for backend in [sentinels(), cluster()] {
         in_bad_times(backend, kinds)
             .but(|s| s.duration = Duration::from_secs(240))
-            .sweep(0..40)
+            .sweep_by_tier(40)
             .must_never(StuckLock);
     }
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_same_seed_gives_the_same_run() {
     for backend in [sentinels(), cluster()] {
         let scenario = in_bad_times(backend, has_work);
-        scenario.clone().sweep(0..100).must_hold("a run is its seed's alone", |outcome| {
+        scenario.clone().sweep_by_tier(100).must_hold("a run is its seed's alone", |outcome| {
             let first = outcome.run.history.digest();
             let again = scenario.run(outcome.run.seed).map_err(|failure| failure.to_string())?;
             let second = again.run.history.digest();

@@ -7,7 +7,7 @@ use fencepost::judge::Level;
 use fencepost::judge::ViolationKind::{NoProgress, Oversell, TornRead, TwoHolders};
 use fencepost::prelude::*;
 use fencepost_models::shop::Orders;
-use fencepost_stories::{corpus, of_corpus, sale, seeds};
+use fencepost_stories::{ByTier as _, corpus, of_corpus, sale, seeds};
 
 fn hunts() -> [Scenario; 5] {
     ["redis", "sentinel", "cluster", "redlock", "zookeeper"]
@@ -38,11 +38,10 @@ fn each_oversale_from_two_holders_on_redis_or_zookeeper_has_this_cure() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn random_faults_give_two_holders_and_oversell_only_without_the_token() {
     for hunt in hunts() {
         hunt.clone().sweep(0..500).must_find(TwoHolders);
-        hunt.clone().sweep(0..500).must_never(Oversell);
+        hunt.clone().sweep_by_tier(500).must_never(Oversell);
         with(TokenFrom::Lock, hunt).sweep(0..500).must_find(Oversell);
     }
 }

@@ -1,16 +1,10 @@
 //! The four systems, under sweeps and under the search.
 
-use std::time::Duration;
-
 use fencepost::judge::ViolationKind::{Oversell, StuckLock, TwoHolders};
 use fencepost::prelude::*;
-use fencepost_stories::seeds;
+use fencepost_stories::{seeds, systems};
 
 const SECOND: Duration = Duration::from_secs(1);
-
-fn systems() -> [Scenario; 4] {
-    [Scenario::redis(), Scenario::sentinel(), Scenario::redlock(), Scenario::zookeeper()]
-}
 
 fn broken() -> Vec<Scenario> {
     let fenced = [Scenario::redis(), Scenario::sentinel()].map(|it| it.with_token(TokenFrom::Lock));
@@ -40,20 +34,11 @@ fn each_system_is_sound_and_busy_without_faults() {
 
 /// Any 300 seeds in a row contain one of these ranges.
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn any_300_seeds_in_a_row_find_the_oversale() {
     for sale in broken() {
         for first in seeds(150, 3_000).step_by(150) {
             sale.clone().sweep(first..first + 150).must_find(Oversell);
         }
-    }
-}
-
-#[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
-fn the_stores_token_cures_each_system() {
-    for sale in systems() {
-        sale.with_token(TokenFrom::Store).sweep(seeds(30, 300)).must_never(Oversell);
     }
 }
 

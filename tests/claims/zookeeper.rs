@@ -18,7 +18,7 @@ use fencepost_models::machine::NodeId;
 use fencepost_models::note::Note;
 use fencepost_models::shop::Fencing;
 use fencepost_models::zookeeper::protocol::{NoZxid, Zxid};
-use fencepost_stories::sale;
+use fencepost_stories::{ByTier as _, sale};
 
 /// Servers that miss each other sooner than by default, and that have ZOOKEEPER-4643 behind them.
 fn ensemble(servers: u16) -> Backend {
@@ -70,28 +70,27 @@ fn only(kinds: &[FaultKind]) -> impl FnOnce(&mut Scenario) {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn while_nothing_goes_wrong_every_sale_is_right() {
     let herd = || zookeeper(|lock| lock.watching = Watching::Parent);
     for (servers, lock) in
         [(1, by_the_book()), (3, by_the_book()), (5, by_the_book()), (3, herd()), (3, curator())]
     {
-        sale(lock, ensemble(servers)).sweep(0..40).must_hold("a quiet sale is right", |outcome| {
-            match (outcome.verdict.violations.first(), outcome.verdict.books.sold) {
+        sale(lock, ensemble(servers)).sweep_by_tier(40).must_hold(
+            "a quiet sale is right",
+            |outcome| match (outcome.verdict.violations.first(), outcome.verdict.books.sold) {
                 (None, 3) => Ok(()),
                 (None, sold) => Err(format!("{sold} sold")),
                 (Some(violation), _) => Err(violation.detail.clone()),
-            }
-        });
+            },
+        );
     }
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_transaction_of_the_holders_node_grows_with_every_grant_whatever_fails() {
     let sequence = zookeeper(|lock| lock.token = Token::Sequence);
     for (servers, lock) in [(3, by_the_book()), (5, by_the_book()), (3, curator()), (3, sequence)] {
-        in_bad_times(lock, servers).sweep(0..150).must_never(TokenRegression);
+        in_bad_times(lock, servers).sweep_by_tier(150).must_never(TokenRegression);
     }
 }
 
@@ -172,22 +171,20 @@ fn one_history(outcome: &Outcome) -> Result<(), String> {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn leaders_have_all_that_was_committed_and_an_epoch_has_one_of_them() {
     for servers in [3, 5] {
         let scenario = in_bad_times(by_the_book(), servers);
-        scenario.sweep(0..200).must_hold("one history, one leader an epoch", one_history);
+        scenario.sweep_by_tier(200).must_hold("one history, one leader an epoch", one_history);
     }
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_store_that_checks_transactions_in_reads_and_writes_never_oversells() {
     let herd = zookeeper(|lock| lock.watching = Watching::Parent);
     let careless = zookeeper(|lock| lock.on_disconnect = OnDisconnect::Ignores);
     for lock in [by_the_book(), herd, careless, curator()] {
         let fenced = in_bad_times(lock, 3).but(|s| s.shop.fencing = Fencing::ReadsAndWrites);
-        fenced.sweep(0..150).must_never(Oversell);
+        fenced.sweep_by_tier(150).must_never(Oversell);
     }
 }
 
@@ -315,7 +312,6 @@ fn each_recipe_loses_its_lock_sooner_if_its_client_ends_the_session() {
 
 /// The documentation's recipe, and what `WriteLock` is meant to do: whoever meets its own node again has the token that it had.
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_node_that_is_used_again_has_one_token_for_two_holds() {
     let reused = zookeeper(|lock| lock.leftover = Leftover::Reused);
     let dropped = in_bad_times(reused, 3).but(only(&[DropConnection]));
@@ -323,17 +319,15 @@ fn a_node_that_is_used_again_has_one_token_for_two_holds() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn once_all_is_healed_the_lock_can_be_taken() {
     let patient = in_bad_times(by_the_book(), 3).but(|s| {
         s.duration = Duration::from_secs(300);
         s.shop.buyer.browse = (Duration::from_millis(200), Duration::from_secs(1));
     });
-    patient.sweep(0..60).must_never(StuckLock);
+    patient.sweep_by_tier(60).must_never(StuckLock);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_hunt_finds_the_paused_holder_who_oversells_within_500_seeds() {
     let pauses = in_bad_times(by_the_book(), 3).but(only(&[Pause]));
     pauses.sweep(0..500).must_find(Oversell);
@@ -342,7 +336,6 @@ fn a_hunt_finds_the_paused_holder_who_oversells_within_500_seeds() {
 
 /// Sessions are counted by the monotonic clock.
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn no_servers_wall_clock_makes_two_holders() {
     for number in 1..=3 {
         for by_nanos in [-86_400_000_000_000, 86_400_000_000_000] {
@@ -355,7 +348,7 @@ fn no_servers_wall_clock_makes_two_holders() {
                 s.random_faults = None;
                 s.faults = vec![jump];
             });
-            jumps.sweep(0..20).must_hold("nothing is wrong", |outcome| {
+            jumps.sweep_by_tier(20).must_hold("nothing is wrong", |outcome| {
                 match outcome.verdict.violations.first() {
                     None => Ok(()),
                     Some(violation) => Err(violation.detail.clone()),
@@ -363,12 +356,14 @@ fn no_servers_wall_clock_makes_two_holders() {
             });
         }
     }
-    in_bad_times(by_the_book(), 3).but(only(&[ClockJump])).sweep(0..100).must_never(TwoHolders);
+    in_bad_times(by_the_book(), 3)
+        .but(only(&[ClockJump]))
+        .sweep_by_tier(100)
+        .must_never(TwoHolders);
 }
 
 /// Ten buyers of whom all wake up, or one, when a lock is given back.
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_herd_costs_messages_that_the_queue_does_not() {
     let messages = |buyers, watching| {
         let lock = zookeeper(|lock| lock.watching = watching);

@@ -15,7 +15,7 @@ use super::value::Value;
 use super::write::string;
 use crate::describe::show_signed;
 use crate::kind::{Aim, Detail, Details, FaultKind, NOTHING};
-use crate::plan::{Fault, Groups, HOLDER, MASTER, Plan, REQUESTER, Start, Trigger};
+use crate::plan::{Fault, Groups, HOLDER, MASTER, Plan, REQUESTER, REST, Start, Trigger};
 
 /// The shortest time that is one.
 const INSTANT: Duration = Duration::from_nanos(1);
@@ -303,7 +303,12 @@ impl Groups {
         let example = format!("{one} = [\"buyer-1\"]");
         keys.required(one, "the nodes on one side", Group(nodes), &mut self.one, &example);
         let meaning = "the nodes on the other side; without this key, all other nodes";
-        keys.key(other, meaning, Group(nodes), &mut self.other);
+        keys.key(
+            other,
+            meaning,
+            Group(nodes.or(&[HOLDER, REQUESTER, MASTER, REST])),
+            &mut self.other,
+        );
     }
 
     fn check(

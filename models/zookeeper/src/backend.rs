@@ -33,6 +33,15 @@ impl ZooKeeper {
     /// The largest number of servers that a scenario can have.
     pub const MAX_NODES: u16 = 100;
 
+    /// Changes the tick as little as needed for the servers to grant this session timeout.
+    #[doc(hidden)]
+    pub fn allow_session(&mut self, timeout: Duration) {
+        let millis = u32::try_from(timeout.as_millis()).unwrap_or(u32::MAX);
+        let (shortest, longest) =
+            (millis.div_ceil(MOST_SESSION_TICKS), millis / LEAST_SESSION_TICKS);
+        self.tick = self.tick.min(MILLISECOND * longest).max(MILLISECOND * shortest);
+    }
+
     /// Returns the settings of every server, if the ensemble has these servers.
     pub fn settings(&self, servers: &[NodeId]) -> EnsembleSettings {
         EnsembleSettings {
@@ -53,6 +62,10 @@ impl Default for ZooKeeper {
         Self { servers: 3, tick, init_limit, sync_limit, logs_before_ack }
     }
 }
+
+/// The shortest and the longest session. Source: `ZooKeeperServer.java`, `setMinSessionTimeout`, `setMaxSessionTimeout`.
+const LEAST_SESSION_TICKS: u32 = 2;
+const MOST_SESSION_TICKS: u32 = 20;
 
 const MILLISECONDS: Unit =
     Unit { one: MILLISECOND, name: "milliseconds", why: "ZooKeeper accepts no fractions" };
@@ -102,9 +115,11 @@ impl System for Ensemble {
         &["elected", "epoch-established", "follows", "session-expired"];
     const PROTOCOL: Option<&'static dyn ClientProtocol> = Some(&Jute);
 
-    /// Source: `ZooKeeperServer.java`, `setMinSessionTimeout`, `setMaxSessionTimeout`.
     fn granted_lease(it: &ZooKeeper, asked: Duration) -> Duration {
-        asked.clamp(it.tick.saturating_mul(2), it.tick.saturating_mul(20))
+        asked.clamp(
+            it.tick.saturating_mul(LEAST_SESSION_TICKS),
+            it.tick.saturating_mul(MOST_SESSION_TICKS),
+        )
     }
 
     fn behaviour(_: &ZooKeeper) -> Behaviour {

@@ -6,6 +6,8 @@ use std::panic;
 use std::sync::Once;
 use std::thread;
 
+use crate::world::logging;
+
 thread_local! {
     /// Whether this thread's panics are findings.
     static QUIET: Cell<bool> = const { Cell::new(false) };
@@ -39,17 +41,17 @@ pub fn quietly<T>(run: impl FnOnce() -> T) -> (T, Option<String>) {
     (result, PLACE.take())
 }
 
-/// Runs a function on a thread of its own, with the same treatment of panics as on this thread.
+/// Runs a function on a thread of its own, with the same treatment of panics and logs as on this thread.
 ///
 /// # Errors
 ///
 /// Returns the panic's payload, if the function has not caught the panic itself.
 pub fn apart<T: Send>(run: impl FnOnce() -> T + Send) -> thread::Result<T> {
-    let is_quiet = QUIET.get();
+    let (is_quiet, is_muted) = (QUIET.get(), logging::is_muted());
     let (result, place) = thread::scope(|scope| {
         let here = || {
             QUIET.set(is_quiet);
-            let result = run();
+            let result = logging::muted(is_muted, run);
             (result, PLACE.take())
         };
         scope.spawn(here).join()

@@ -15,6 +15,8 @@ use crate::scenario::{Outcome, Scenario};
 pub struct Fired {
     declared: Vec<(String, AtomicU64)>,
     drawn: Vec<(FaultKind, AtomicU64)>,
+    /// Whether it is enough that one kind of random fault fires.
+    pub is_sample: bool,
     pub evidence: Evidence,
     /// For each kind of violation: the number of runs that could not show it, and the reason of
     /// one.
@@ -32,6 +34,7 @@ impl Fired {
         Self {
             declared: declared.collect(),
             drawn: kinds.map(|kind| (*kind, AtomicU64::new(0))).collect(),
+            is_sample: false,
             evidence: Evidence::default(),
             unjudged: ViolationKind::BUILT_IN
                 .iter()
@@ -54,7 +57,10 @@ impl Fired {
         }
         let (declared, drawn) = outcome.run.faults.split_at(self.declared.len());
         for (fault, (_, runs)) in declared.iter().zip(&self.declared) {
-            runs.fetch_add(u64::from(fault.fired), Ordering::Relaxed);
+            runs.fetch_add(
+                u64::from(fault.fired && !outcome.is_failed_failover(fault)),
+                Ordering::Relaxed,
+            );
         }
         for (kind, runs) in &self.drawn {
             let fired = drawn.iter().any(|one| one.fired && one.fault.kind() == *kind);
@@ -91,9 +97,10 @@ impl Fired {
 
     /// Whether a declared fault, or a kind that may be drawn, has fired in no run.
     fn has_unfired(&self) -> bool {
-        let declared = self.declared.iter().map(|(_, runs)| runs);
-        let drawn = self.drawn.iter().map(|(_, runs)| runs);
-        declared.chain(drawn).any(|runs| runs.load(Ordering::Relaxed) == 0)
+        let is_zero = |runs: &AtomicU64| runs.load(Ordering::Relaxed) == 0;
+        let unfired = self.drawn.iter().filter(|it| is_zero(&it.1)).count();
+        let allowed = if self.is_sample { self.drawn.len().saturating_sub(1) } else { 0 };
+        unfired > allowed || self.declared.iter().any(|it| is_zero(&it.1))
     }
 }
 

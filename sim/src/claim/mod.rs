@@ -11,6 +11,8 @@
 //! fenced.search(Faults::all()).must_find(ViolationKind::Oversell);
 //! ```
 //!
+//! A run of a sweep goes on after its duration while a stale holder or its write is waiting.
+//!
 //! If a run breaks a claim, the test names its seed at once, and then panics. The message has the steps of the
 //! smallest run that fails in the same way, and the command that replays the failure with `cargo test` or
 //! `cargo nextest`. The claim writes an HTML page and the scenario of that run to the folder `fencepost` in cargo's
@@ -35,25 +37,26 @@ mod own_locks;
 mod possible;
 mod progress;
 mod running;
+mod runs;
 mod search;
 mod seeds;
 mod story;
 mod target;
 
+use std::borrow::Borrow;
 use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use rayon::prelude::*;
-
 use self::failing::Origin;
 use self::fired::Fired;
+use self::runs::{Ran, Sought, first, show_if_replayed};
 pub use self::search::{Faults, Search};
 pub use self::seeds::Seeds;
 #[cfg(doc)]
 use crate::judge::Invariant;
 use crate::judge::ViolationKind;
 use crate::report;
-use crate::scenario::{Failure, Outcome, Scenario};
+use crate::scenario::{Outcome, Scenario};
 use crate::shrink::{Shrink, Shrunk};
 use crate::writing::words;
 
@@ -69,6 +72,15 @@ pub trait Claims {
     {
         Search { scenario: self.into(), faults }
     }
+
+    /// Returns the steps of one run of this scenario, for `insta::assert_snapshot!`. They lead to the worst violation,
+    /// or to the request that the store refuses.
+    fn story(&self, outcome: &Outcome) -> String
+    where
+        Self: Borrow<Scenario>,
+    {
+        story::with_title(self.borrow(), outcome, None)
+    }
 }
 
 impl Claims for Scenario {
@@ -77,6 +89,7 @@ impl Claims for Scenario {
             scenario: self,
             seeds: Seeds::from_environment(seeds.clone()),
             own: Seeds::Range(seeds),
+            is_sample: false,
         }
     }
 }
@@ -88,6 +101,7 @@ pub struct Sweep {
     seeds: Seeds,
     /// The seeds that the test itself names.
     own: Seeds,
+    is_sample: bool,
 }
 
 /// The first run that shows the violation.
@@ -139,11 +153,10 @@ impl Found {
         Self { scenario, outcome, kind, origin: self.origin }
     }
 
-    /// Returns the seed, and the ten or so steps that lead to the violation. Pass it to `insta::assert_snapshot!` to
+    /// Returns the seed, and the steps that lead to the violation. Pass it to `insta::assert_snapshot!` to
     /// keep it as a snapshot.
     pub fn story(&self) -> String {
-        let steps = story::story(&self.scenario, &self.outcome, Some(self.kind));
-        format!("{}, seed {}\n\n{steps}", self.scenario.title, self.seed())
+        story::with_title(&self.scenario, &self.outcome, Some(self.kind))
     }
 
     /// Returns the timeline that `fencepost run` prints.
@@ -164,6 +177,13 @@ impl Found {
 }
 
 impl Sweep {
+    /// Says that the seeds are a few of a longer sweep. They need not draw each kind of random fault.
+    #[doc(hidden)]
+    pub const fn sample(mut self) -> Self {
+        self.is_sample = true;
+        self
+    }
+
     /// Claims that at least one run shows the violation, and returns the run with the lowest seed
     /// that does. `kind` is a [`ViolationKind`], or an [`Invariant`] of the scenario or its name.
     ///
@@ -191,15 +211,15 @@ impl Sweep {
         possible::require(&self.scenario, kind);
         let scenario = self.scenario.judged_for(Some(kind));
         let fired = Fired::of(&scenario);
-        let shows = |outcome: &Outcome| outcome.verdict.first(kind).map(|_| ());
-        show_if_replayed(&scenario, &self.seeds);
-        let (mut found, mut seeds) =
-            (first(&scenario, &self.own, &fired, shows), self.own.to_string());
+        show_if_replayed(&scenario, &self.seeds, Some(kind));
+        let (sought, is_replay) = (Sought::Violation(kind), self.seeds.is_replay());
+        let mut found = first(&scenario, &self.own, &fired, sought, is_replay);
+        let mut seeds = self.own.to_string();
         if found.is_none() && self.seeds != self.own {
-            found = first(&scenario, &self.seeds, &fired, shows);
+            found = first(&scenario, &self.seeds, &fired, sought, is_replay);
             seeds = format!("{seeds} and {}", self.seeds);
         }
-        let Some((outcome, ())) = found else {
+        let Some(Ran { scenario, outcome, .. }) = found else {
             let unjudged = fired.never_judged(kind).map(|reason| reason + "\n");
             panic!(
                 "{kind} must be found, but none of the seeds {seeds} of \"{}\" shows it\n{}{fired}",
@@ -250,9 +270,7 @@ impl Sweep {
     pub fn must_never(self, kind: impl Into<ViolationKind>) {
         let kind = kind.into();
         possible::require_for_never(&self.scenario, kind);
-        let shows =
-            |outcome: &Outcome| outcome.verdict.first(kind).map(|found| found.detail.clone());
-        self.must_hold_of_all(&format!("{kind} must never happen"), Some(kind), shows);
+        self.must_hold_of_all(&format!("{kind} must never happen"), Sought::Violation(kind));
     }
 
     /// Claims that `check` accepts the outcome of every run.
@@ -284,23 +302,19 @@ impl Sweep {
             Ok(result) => result.err(),
             Err(_) => Some("the check panics".to_owned()),
         };
-        self.must_hold_of_all(&format!("{law}: this must hold"), None, breaks);
+        self.must_hold_of_all(&format!("{law}: this must hold"), Sought::Rejected(&breaks));
     }
 
-    /// `breaks` returns the problem of a run. `about` is the kind of violation that the claim
-    /// names, if any.
     #[track_caller]
-    fn must_hold_of_all(
-        self,
-        claim: &str,
-        about: Option<ViolationKind>,
-        breaks: impl Fn(&Outcome) -> Option<String> + Sync,
-    ) {
+    fn must_hold_of_all(self, claim: &str, sought: Sought<'_>) {
+        let about = sought.kind();
         let (scenario, seeds) = (self.scenario.judged_for(about), self.seeds);
-        let fired = Fired::of(&scenario);
+        let mut fired = Fired::of(&scenario);
+        fired.is_sample = self.is_sample;
         let title = &scenario.title;
-        show_if_replayed(&scenario, &seeds);
-        if let Some((outcome, wrong)) = first(&scenario, &seeds, &fired, breaks) {
+        show_if_replayed(&scenario, &seeds, about);
+        let failed = first(&scenario, &seeds, &fired, sought, seeds.is_replay());
+        if let Some(Ran { scenario, outcome, finding: Some(wrong) }) = failed {
             let seed = outcome.run.seed;
             if let Some(kind) = about {
                 failing::violation(&scenario, &outcome, kind, Origin::Seed(seed));
@@ -327,65 +341,6 @@ impl Sweep {
         {
             progress::say(&warning);
         }
-    }
-}
-
-/// Runs a seed. A panic of the user's own code is a violation.
-fn run(scenario: &Scenario, seed: u64) -> Result<Outcome, Failure> {
-    if scenario.has_own_code() { scenario.run_until_panic(seed) } else { scenario.run(seed) }
-}
-
-/// Returns the run with the lowest seed for which `find` has a result. It uses every core, but
-/// prints only on the caller's thread, whose output the test harness captures.
-///
-/// # Panics
-///
-/// There are no seeds, or a run with a lower seed has panicked or could not be run.
-#[track_caller]
-fn first<T: Send>(
-    scenario: &Scenario,
-    seeds: &Seeds,
-    fired: &Fired,
-    find: impl Fn(&Outcome) -> Option<T> + Sync,
-) -> Option<(Outcome, T)> {
-    let Some(range) = seeds.range() else {
-        panic!(
-            "the claim about \"{}\" proves nothing: the range of seeds {seeds} is empty",
-            scenario.title
-        );
-    };
-    let so_far = || format!("{} of the seeds {seeds} have run", fired.runs());
-    let ends_at = |seed| match run(scenario, seed) {
-        Ok(outcome) if outcome.verdict.first(Scenario::PANIC).is_some() => {
-            Some((seed, Ok((outcome, None))))
-        }
-        Ok(outcome) => {
-            fired.note(&outcome);
-            find(&outcome).map(|found| (seed, Ok((outcome, Some(found)))))
-        }
-        Err(failure) => Some((seed, Err(failure))),
-    };
-    let (seed, ran) =
-        progress::reporting(so_far, || range.into_par_iter().find_map_first(ends_at))?;
-    match ran {
-        Ok((outcome, Some(found))) => Some((outcome, found)),
-        Ok((outcome, None)) => {
-            failing::violation(scenario, &outcome, Scenario::PANIC, Origin::Seed(seed))
-        }
-        Err(failure) => panic!(
-            "seed {seed} of \"{}\" could not be run: {failure}\n{}",
-            scenario.title,
-            failing::replay(Origin::Seed(seed)),
-        ),
-    }
-}
-
-/// Prints the timeline if the environment selects one run.
-fn show_if_replayed(scenario: &Scenario, seeds: &Seeds) {
-    if let Seeds::Replay(seed) = seeds
-        && let Ok(outcome) = run(scenario, *seed)
-    {
-        println!("{}", report::text(scenario, &outcome));
     }
 }
 

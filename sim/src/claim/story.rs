@@ -6,6 +6,11 @@ use crate::judge::{Level, ViolationKind};
 use crate::report::html::drawing::Picture;
 use crate::scenario::{Outcome, Scenario};
 
+/// Returns the steps under a line with the title and the seed.
+pub fn with_title(scenario: &Scenario, outcome: &Outcome, kind: Option<ViolationKind>) -> String {
+    format!("{}, seed {}\n\n{}", scenario.title, outcome.run.seed, story(scenario, outcome, kind))
+}
+
 /// Returns a line for each step that leads to the violation. Without a kind, the steps lead to the worst one.
 pub fn story(scenario: &Scenario, outcome: &Outcome, kind: Option<ViolationKind>) -> String {
     let mut outcome = outcome.clone();
@@ -15,7 +20,7 @@ pub fn story(scenario: &Scenario, outcome: &Outcome, kind: Option<ViolationKind>
             .violations
             .retain(|it| it.kind == kind || Level::of([it.kind]) < Level::of([kind]));
     }
-    let mut steps = Picture::of(&outcome, scenario.fencing()).steps;
+    let mut steps = Picture::steps_to_result(&outcome, scenario.fencing());
     if let Some(panic) = outcome.verdict.first(Scenario::PANIC)
         && let Some(mut last) = steps.pop()
     {

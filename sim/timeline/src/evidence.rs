@@ -102,12 +102,14 @@ impl Evidence {
             matches!(scenario.lock, Recipe::Own(_)) && holders > 0 && books.fenced_off == 0;
         // The plan begins with the scenario's own faults. Random faults are allowed to have no effect.
         let mut declared = outcome.run.faults.iter().take(scenario.faults.len());
-        let hides_write = declared.clone().any(|it| {
-            let began = it.began_at.map(|at| at.saturating_since(SimTime::default()));
-            began.is_some_and(|began| {
-                delays_beyond(&it.fault, scenario.duration.saturating_sub(began))
-            })
-        });
+        let awaits_write = outcome.verdict.why_untested(ViolationKind::Oversell).is_some();
+        let hides_write = awaits_write
+            || declared.clone().any(|it| {
+                let began = it.began_at.map(|at| at.saturating_since(SimTime::default()));
+                began.is_some_and(|began| {
+                    delays_beyond(&it.fault, scenario.duration.saturating_sub(began))
+                })
+            });
         // The judge needs a long time without faults to call a wait a deadlock.
         let hides_deadlock = scenario.shop.lock_use.second_lock == SecondLock::OppositeOrder
             && outcome.verdict.why_unjudged(ViolationKind::Deadlock).is_some();

@@ -1,8 +1,8 @@
-//! Finds the node that a fault names by what the node does: [`HOLDER`], [`REQUESTER`] or `master`.
+//! Finds the node that a fault names by what the node does: [`HOLDER`], [`REQUESTER`], [`MASTER`] or [`REST`].
 
 use fencepost_core::machine::NodeId;
 use fencepost_core::note::{Name, Note};
-use fencepost_faults::{HOLDER, REQUESTER};
+use fencepost_faults::{HOLDER, MASTER, REQUESTER, REST};
 
 use super::history::{Event, FaultId, History, RecordId};
 use super::injector::links;
@@ -19,19 +19,26 @@ impl Running {
         if !armed.is_open {
             return true;
         }
-        let find = |name: &str| match name {
+        let all = || (0..).map(NodeId).zip(history.nodes.iter().map(String::as_str));
+        let by_name = |name: &str| all().find(|it| it.1 == name).map(|it| it.0);
+        let by_word = |word: &str| match word {
             HOLDER => holder(history),
             REQUESTER => requester(history, armed.pulled_by?),
-            name => {
-                // The only other word is `master`.
-                let named = history.nodes.iter().position(|known| known == name);
-                named.map(|at| NodeId(at as u16)).or_else(|| Some(master(history, first_master?)))
-            }
+            MASTER => Some(master(history, first_master?)),
+            _ => None,
         };
-        let found: Option<Vec<NodeId>> = armed.fault.action.nodes().into_iter().map(find).collect();
+        let find = |name: &str| by_name(name).or_else(|| by_word(name));
+        let mut action = armed
+            .fault
+            .action
+            .renamed(|name| find(name).map_or(name, |it| history.name(it)).to_owned());
+        if action.nodes().contains(&REST) && by_name(REST).is_none() {
+            let rest = all().filter(|it| history.role(it.0) != Some(Role::Store)).map(|it| it.1);
+            let Some(whole) = action.with_rest(&Vec::from_iter(rest)) else { return false };
+            action = whole;
+        }
+        let found: Option<Vec<NodeId>> = action.nodes().into_iter().map(by_name).collect();
         let Some(nodes) = found else { return false };
-        let mut names = nodes.iter().map(|node| history.name(*node).to_owned());
-        let action = armed.fault.action.renamed(|_| names.next().unwrap_or_default());
         armed.links = links(&action, &nodes, history.nodes.len());
         (armed.fault.action, armed.nodes, armed.is_open) = (action, nodes, false);
         true

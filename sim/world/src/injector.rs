@@ -25,11 +25,11 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use fencepost_core::machine::NodeId;
-use fencepost_faults::{Action, Fault, HOLDER, MASTER, Plan, REQUESTER, Start};
+use fencepost_faults::{Action, Fault, FaultClass, HOLDER, MASTER, Plan, REQUESTER, REST, Start};
 
 use super::clients::holder;
 use super::history::{FaultId, History, RecordId};
-use super::network::LinkId;
+use super::network::{LinkId, MAX_RETRANSMISSION_TIMEOUT, SYN_TIMEOUT};
 use super::time::SimTime;
 
 /// The error for a fault that names a node that the world does not have.
@@ -57,6 +57,28 @@ pub struct FaultOutcome {
     pub fired: bool,
     /// The number of messages, connections, inputs or disk operations that the fault hit.
     pub hits: u64,
+}
+
+impl FaultOutcome {
+    /// Returns when the effect of the fault is over. `None` if it has not begun, or has no end.
+    #[doc(hidden)]
+    pub fn over_at(&self) -> Option<Duration> {
+        Some(self.began_at?.elapsed().saturating_add(effect_lasts(&self.fault)?))
+    }
+}
+
+/// Returns for how long a fault has an effect. `None` if it has no end.
+pub fn effect_lasts(fault: &Fault) -> Option<Duration> {
+    let length = fault.length?;
+    let afterwards = match (&fault.action, fault.kind().class()) {
+        (Action::Delay { by, .. } | Action::SlowDisk { by, .. }, _) => *by,
+        // TCP doubles its wait after each lost packet.
+        (_, FaultClass::CutsLinks | FaultClass::CutsPower) => {
+            length.saturating_add(SYN_TIMEOUT).min(MAX_RETRANSMISSION_TIMEOUT)
+        }
+        _ => Duration::ZERO,
+    };
+    Some(length.saturating_add(afterwards))
 }
 
 /// A fault whose names are resolved to node ids.
@@ -243,7 +265,8 @@ fn arm(fault: &Fault, names: &[String]) -> Result<Armed, UnknownNode> {
         })
     };
     // A node can be called like one of the words. Then the word means that node.
-    let is_open = |name: &&str| [HOLDER, REQUESTER, MASTER].contains(name) && find(name).is_err();
+    let is_open =
+        |name: &&str| [HOLDER, REQUESTER, MASTER, REST].contains(name) && find(name).is_err();
     let (open, named): (Vec<&str>, Vec<&str>) = fault.action.nodes().into_iter().partition(is_open);
     let nodes: Result<Vec<_>, _> = named.into_iter().map(find).collect();
     let (is_open, mut nodes, mut links) = (!open.is_empty(), nodes?, Vec::new());

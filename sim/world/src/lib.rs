@@ -56,7 +56,8 @@ pub mod judge;
 mod kernel;
 mod limits;
 pub mod live;
-mod logging;
+#[doc(hidden)]
+pub mod logging;
 mod master;
 mod network;
 mod node;
@@ -97,6 +98,8 @@ use self::idle::Idle;
 #[doc(hidden)]
 pub use self::idle::Skips;
 use self::injector::Injector;
+#[doc(hidden)]
+pub use self::injector::effect_lasts;
 pub use self::injector::{FaultOutcome, UnknownNode};
 use self::kernel::Kernel;
 pub use self::limits::{LimitReached, Limits};

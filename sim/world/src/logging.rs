@@ -1,27 +1,32 @@
 //! The spans and the events of `tracing` at the level `info`. The history has the finer levels.
 
+use std::sync::LazyLock;
+
 use fencepost_core::note::Note;
 use fencepost_faults::{Fault, in_words};
-use tracing::{Span, info, info_span};
+use tracing::level_filters::LevelFilter;
+use tracing::subscriber::NoSubscriber;
+use tracing::{Dispatch, Span, dispatcher, info, info_span};
 
 use super::history::{History, TARGET};
+use super::judge::Verdict;
 use super::time::SimTime;
 
-pub fn run_span(seed: u64) -> Span {
+pub(crate) fn run_span(seed: u64) -> Span {
     info_span!(target: TARGET, "run", seed)
 }
 
-pub fn node_span(name: &str) -> Span {
+pub(crate) fn node_span(name: &str) -> Span {
     info_span!(target: TARGET, "node", name)
 }
 
-pub fn fault(at: SimTime, node: &str, fault: &Fault, what: &str) {
+pub(crate) fn fault(at: SimTime, node: &str, fault: &Fault, what: &str) {
     let _node = node_span(node).entered();
     info!(target: TARGET, sim_time = %at, fault = in_words(&fault.action), "{what}");
 }
 
 /// Reports a note if it is a grant or a refusal.
-pub fn note(history: &History, at: SimTime, node: &str, note: &Note) {
+pub(crate) fn note(history: &History, at: SimTime, node: &str, note: &Note) {
     match note {
         Note::Acquired { lock, token, .. } => {
             let _node = node_span(node).entered();
@@ -33,4 +38,26 @@ pub fn note(history: &History, at: SimTime, node: &str, note: &Note) {
         }
         _ => {}
     }
+}
+
+/// Reports the violations of a run.
+pub fn violations(seed: u64, verdict: &Verdict) {
+    for it in &verdict.violations {
+        let _run = run_span(seed).entered();
+        info!(target: TARGET, sim_time = %it.at, kind = %it.kind, "violation: {}", it.detail);
+    }
+}
+
+/// Whether this thread has no subscriber, or is inside [`muted`].
+pub fn is_muted() -> bool {
+    dispatcher::get_default(Dispatch::is::<NoSubscriber>)
+}
+
+/// Runs a function. With `mutes`, the user's subscriber gets none of its events.
+pub fn muted<T>(mutes: bool, run: impl FnOnce() -> T) -> T {
+    // Under `Dispatch::none`, tracing would switch each new event off for all subscribers.
+    static NOBODY: LazyLock<Dispatch> = LazyLock::new(|| Dispatch::new(NoSubscriber::new()));
+    let has_subscriber = LevelFilter::current() != LevelFilter::OFF;
+    let _muted = (mutes && has_subscriber).then(|| dispatcher::set_default(&NOBODY));
+    run()
 }

@@ -50,7 +50,7 @@ pub fn shown<'s>(edited: &'s Edited, outcome: &Outcome) -> Option<Shown<'s>> {
         text: capitalised(&kind.sentence(|row| row.clause)),
         is_met: kinds.contains(kind),
     });
-    let avoids = task.avoids.iter().map(|kind| match verdict.why_unjudged(*kind) {
+    let avoids = task.avoids.iter().map(|kind| match verdict.why_untested(*kind) {
         Some(why) => Goal {
             text: format!("{} (not judged: {why})", kind.sentence(|row| row.goal)),
             is_met: false,

@@ -146,7 +146,7 @@ fn times(outcome: &Outcome, kind: ViolationKind) -> String {
     match (of_kind().count(), of_kind().next()) {
         (1, Some(first)) => format!("once, at {}", first.at),
         (times, Some(first)) => format!("{times} times, first at {}", first.at),
-        (_, None) => match outcome.verdict.why_unjudged(kind) {
+        (_, None) => match outcome.verdict.why_untested(kind) {
             Some(_) => "not judged".to_owned(),
             None => "-".to_owned(),
         },

@@ -100,7 +100,16 @@ impl Node {
 
     /// Returns the node's name, such as `buyer-1`.
     pub fn name(&self) -> &str {
-        self.names.get(usize::from(self.host.node().0)).map_or("?", String::as_str)
+        self.name_of(self.host.node())
+    }
+
+    pub(super) fn name_of(&self, node: NodeId) -> &str {
+        self.names.get(usize::from(node.0)).map_or("?", String::as_str)
+    }
+
+    #[cfg(feature = "redis")]
+    pub(super) fn sentinels(&self) -> impl Iterator<Item = &str> {
+        self.names.iter().map(String::as_str).filter(|name| name.starts_with("sentinel-"))
     }
 
     /// Returns the names of the servers that keep the lock. If there is a master, it comes first.

@@ -18,43 +18,12 @@ use fencepost_models::shop::orders::OrderStore;
 use fencepost_models::shop::store::{Books, Store, StoreSettings};
 use fencepost_product::{Buyers, Client, Servers, Setup};
 
-use super::{Backend, LinkSettings, Recipe, Scenario, Shop, TokenFrom, Version};
+use super::{Backend, LinkSettings, Outcome, Recipe, Scenario, Shop, TokenFrom, Version};
 use crate::judge::{Level, Verdict, Violation, ViolationKind, judge};
 use crate::own::{Node, OwnRecipe};
 use crate::quiet;
 use crate::world::history::{History, RecordId};
-use crate::world::{Fork, LinkId, Run, RunError, Skips, World};
-
-/// A run and the judge's verdict on it.
-///
-/// ```
-/// use fencepost::judge::ViolationKind::Oversell;
-/// use fencepost::scenario::{Recipe, Scenario};
-///
-/// let race = Scenario::default().but(|s| (s.lock, s.backend) = (Recipe::None, None));
-/// let outcome = race.run(3)?;
-/// let first = outcome.verdict.first(Oversell).expect("two read that one is left");
-/// println!("{}, at {}: {}", first.kind, first.at, first.detail);
-/// assert!(outcome.run.history.record(first.record).is_some_and(|record| record.at == first.at));
-/// # Ok::<(), fencepost::scenario::Failure>(())
-/// ```
-#[derive(Clone, Debug)]
-#[non_exhaustive]
-pub struct Outcome {
-    /// The faults of the run: first the scenario's own, then those drawn at random.
-    pub plan: Plan,
-    pub run: Run,
-    pub verdict: Verdict,
-}
-
-impl Outcome {
-    /// Joins a run and its verdict. The plan has the faults that the run lists.
-    #[doc(hidden)]
-    pub fn of(run: Run, verdict: Verdict) -> Self {
-        let plan = run.faults.iter().map(|outcome| outcome.fault.clone()).collect();
-        Self { plan, run, verdict }
-    }
-}
+use crate::world::{Fork, LinkId, Run, RunError, Skips, World, logging};
 
 /// Why a scenario could not be run.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -114,6 +83,15 @@ pub enum Failure {
         /// The message of the panic.
         message: String,
     },
+    /// A fault waits for an event that no node ever notes.
+    #[error("`{fault}`: there is no event `{event}` (there are: {known})")]
+    UnknownEvent {
+        /// The fault, as text.
+        fault: String,
+        event: String,
+        /// The names of all events.
+        known: String,
+    },
 }
 
 impl Scenario {
@@ -163,7 +141,7 @@ impl Scenario {
                 world.run_in_steps(next)?
             };
             let verdict = judge(&run.history, &self.judge_settings());
-            Ok(Outcome { plan, run, verdict })
+            Ok(self.outcome(plan, run, verdict))
         })
     }
 
@@ -196,14 +174,19 @@ impl Scenario {
                 verdict.violations.retain(|it| it.kind.row().level == Level::Overlaps);
                 verdict.violations.push(violation);
             }
-            Ok(Outcome { plan, run, verdict })
+            Ok(self.outcome(plan, run, verdict))
         })
+    }
+
+    fn outcome(&self, plan: Plan, run: Run, verdict: Verdict) -> Outcome {
+        logging::violations(run.seed, &verdict);
+        Outcome { plan, run, verdict, declared: self.faults.len() }
     }
 
     fn judged(&self, (world, plan): (World, Plan)) -> Result<Outcome, Failure> {
         let run = world.run(self.duration)?;
         let verdict = judge(&run.history, &self.judge_settings());
-        Ok(Outcome { plan, run, verdict })
+        Ok(self.outcome(plan, run, verdict))
     }
 
     /// Runs the scenario under a seed without judging the run. The history is the only result.
@@ -443,6 +426,7 @@ impl Scenario {
         }
         self.lock.check_fit(self.backend.as_ref())?;
         self.check_version()?;
+        self.check_events()?;
         for (place, invariant) in self.invariants.iter().enumerate() {
             if let Some(reason) = invariant.misnamed(&self.invariants[..place]) {
                 return Err(Failure::Invariant { name: invariant.name(), reason });

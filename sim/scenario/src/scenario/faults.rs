@@ -5,14 +5,15 @@ use std::time::Duration;
 
 use fencepost_faults::toml::quoted;
 use fencepost_faults::{
-    Action, FaultKind, FaultLimits, FaultTargets, Focus, Plan, RandomFaults, Stage,
+    Action, Fault, FaultKind, FaultLimits, FaultTargets, Focus, Plan, RandomFaults, Stage, Start,
 };
 use fencepost_models::locks::redis::RedisLockSettings;
+use fencepost_models::note::NOTE_KINDS;
 use fencepost_models::random::Random;
 use fencepost_models::shop;
 use fencepost_product::Warning;
 
-use super::{Backend, Scenario};
+use super::{Backend, Failure, Recipe, Scenario};
 use crate::products::PRODUCTS;
 use crate::world::Purpose;
 
@@ -33,6 +34,35 @@ impl Scenario {
     pub fn under(self, kinds: &[FaultKind], max: u32) -> Self {
         let kinds = if kinds.is_empty() { self.stage().kinds() } else { kinds.to_vec() };
         self.but(|s| s.random_faults = Some(RandomFaults { kinds, max }))
+    }
+
+    /// Returns the scenario with these faults and no others. The run lasts until the buyers have got over them.
+    #[must_use]
+    pub fn with_faults(mut self, faults: impl IntoIterator<Item = Fault>) -> Self {
+        self.faults = faults.into_iter().collect();
+        self.draw_no_faults();
+        self.with_enough_time()
+    }
+
+    /// Refuses a fault that waits for an unknown event. The user's own code can note events of any name.
+    pub(super) fn check_events(&self) -> Result<(), Failure> {
+        if matches!(self.lock, Recipe::Own(_)) || matches!(self.backend, Some(Backend::Own(_))) {
+            return Ok(());
+        }
+        let known = || NOTE_KINDS.iter().chain(PRODUCTS.iter().flat_map(|it| it.events)).copied();
+        for fault in &self.faults {
+            if let Start::When(trigger) = &fault.start
+                && known().all(|event| event != trigger.event)
+            {
+                let known = Vec::from_iter(BTreeSet::from_iter(known())).join(", ");
+                return Err(Failure::UnknownEvent {
+                    fault: fault.to_string(),
+                    event: trigger.event.clone(),
+                    known,
+                });
+            }
+        }
+        Ok(())
     }
 
     /// Returns the faults of a run under a seed: first the scenario's own, then those drawn at

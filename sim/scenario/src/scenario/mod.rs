@@ -24,10 +24,12 @@
 
 mod build;
 mod diagnostic;
+mod duration;
 mod faults;
 mod file;
 mod first;
 mod network;
+mod outcome;
 mod reference;
 mod release;
 mod render;
@@ -53,11 +55,12 @@ use fencepost_product::Operator;
 pub use fencepost_faults::{FaultKind, FaultLimits, FaultTargets, RandomFaults};
 pub use fencepost_models::shop::{Fencing, TokenFrom};
 
-pub use self::build::{Failure, Outcome};
+pub use self::build::Failure;
 pub use self::diagnostic::{InvalidScenario, Located, ScenarioError};
 pub use self::file::MAX_FILE_BYTES;
 pub use self::first::{SCHEMA_FILE, first};
 pub use self::network::{LinkSettings, NetworkSettings};
+pub use self::outcome::Outcome;
 pub use self::reference::{reference, schema};
 pub use self::render::render;
 pub use self::task::Task;

@@ -2,7 +2,12 @@
 //!
 //! The leases and the servers' time-outs are far below the products' defaults, so that a run is short.
 
-use super::{Fencing, Scenario, TokenFrom};
+use std::time::Duration;
+
+use fencepost_faults::show;
+use fencepost_faults::toml::{Document, Keys};
+
+use super::{Backend, Fencing, Recipe, Scenario, TokenFrom};
 
 impl Scenario {
     /// A `SET NX` lock on one Redis, under pauses, crashes and network cuts.
@@ -41,6 +46,43 @@ impl Scenario {
     #[must_use]
     pub fn with_token(self, from: TokenFrom) -> Self {
         self.but(|s| (s.shop.lock_use.token_from, s.shop.fencing) = (from, Fencing::ReadsAndWrites))
+    }
+
+    /// Returns the scenario with another lease, and with a run that outlasts it.
+    ///
+    /// On ZooKeeper, the lease is the session timeout. The servers get another tick if they would not grant it.
+    ///
+    /// # Panics
+    ///
+    /// The lock cannot have this lease, or is your own code.
+    #[must_use]
+    #[track_caller]
+    pub fn with_lease(mut self, lease: Duration) -> Self {
+        let (recipe, shown) = (self.lock.as_str(), show(lease));
+        assert!(
+            !matches!(self.lock, Recipe::Own(_)),
+            "`with_lease` cannot change your own lock: set the lease in its code, and in `OwnRecipe::lease`"
+        );
+        // Each recipe has its lease in another field. Its key knows that field and the accepted values.
+        let line = format!("{} = '{shown}'", self.lock.lease_key());
+        let document = Document::parse(&line).expect("a key with a text is TOML");
+        self.lock.keys(&mut Keys::reading(&mut document.root()));
+        if let Some(problem) = document.into_problems().first() {
+            panic!(
+                "`{recipe}` cannot have a lease of {shown}: {} ({})",
+                problem.message, problem.label
+            );
+        }
+        if let Some(Backend::ZooKeeper(servers)) = &mut self.backend {
+            servers.allow_session(lease);
+        }
+        match self.granted_lease() {
+            Some(granted) if granted == lease => self.with_enough_time(),
+            Some(granted) => {
+                panic!("`{recipe}` gets a lease of {} here, not {shown}", show(granted))
+            }
+            None => panic!("`{recipe}` has no lease"),
+        }
     }
 
     fn system(text: &str) -> Self {

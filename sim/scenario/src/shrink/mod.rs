@@ -39,6 +39,7 @@ use std::collections::BTreeSet;
 use crate::judge::ViolationKind;
 use crate::scenario::{Failure, Outcome, Scenario};
 use crate::story::Mechanism;
+use crate::world::logging;
 
 /// A scenario, and a seed under which it shows a violation.
 #[derive(Clone, Debug)]
@@ -121,7 +122,11 @@ impl Shrink {
 }
 
 fn run(scenario: &Scenario, seed: u64, kind: Option<ViolationKind>) -> Result<Outcome, Failure> {
-    if kind == Some(Scenario::PANIC) { scenario.run_until_panic(seed) } else { scenario.run(seed) }
+    // Hundreds of smaller runs would hide the user's own run in the log.
+    logging::muted(true, || match kind == Some(Scenario::PANIC) {
+        true => scenario.run_until_panic(seed),
+        false => scenario.run(seed),
+    })
 }
 
 /// The message of an `assert!` can change with the run. Its place stays.

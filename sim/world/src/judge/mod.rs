@@ -27,6 +27,7 @@ mod token_regression;
 mod too_many_holders;
 mod torn_read;
 mod two_holders;
+mod unfinished;
 mod verdict;
 mod waits;
 mod writers;
@@ -50,6 +51,8 @@ use self::stale_write::StaleWrite;
 use self::stuck_lock::StuckLock;
 use self::too_many_holders::TooManyHolders;
 use self::two_holders::TwoHolders;
+#[doc(hidden)]
+pub use self::unfinished::{StaleOrder, stale_orders};
 pub use self::verdict::{JudgeSettings, LockHome, Unjudged, Verdict, Violation};
 use self::waits::Waiting;
 #[doc(hidden)]
@@ -261,6 +264,10 @@ impl<'h> Checks<'h> {
         let (never_whole, books) = self.oversell.close(self.history, &left);
         violations.extend(never_whole);
         let mut unjudged = Vec::new();
+        if books.initial > 0 && violations.iter().all(|it| it.kind != ViolationKind::Oversell) {
+            let reason = unfinished::unjudged(self.history);
+            unjudged.extend(reason.map(|it| Unjudged::new(ViolationKind::Oversell, it)));
+        }
         match self.no_progress.close(&books, &self.stuck_lock) {
             Ok(found) => violations.extend(found),
             Err(reason) => unjudged.push(Unjudged { kind: ViolationKind::NoProgress, reason }),

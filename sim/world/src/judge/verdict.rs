@@ -82,6 +82,16 @@ pub struct Verdict {
 }
 
 impl Verdict {
+    /// Returns why it says nothing that the run lacks this violation.
+    ///
+    /// Work that outlasts the lease leaves a stale write at any end. If the store has refused one before, the run has
+    /// shown what becomes of it.
+    #[doc(hidden)]
+    pub fn why_untested(&self, kind: ViolationKind) -> Option<&str> {
+        self.why_unjudged(kind)
+            .filter(|_| kind != ViolationKind::Oversell || self.books.fenced_off == 0)
+    }
+
     /// Returns the kinds of the violations.
     pub fn kinds(&self) -> BTreeSet<ViolationKind> {
         self.violations.iter().map(|violation| violation.kind).collect()

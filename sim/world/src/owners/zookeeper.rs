@@ -329,11 +329,8 @@ impl Sessions {
     pub fn of(history: &History) -> Self {
         let mut clients = BTreeMap::new();
         for envelope in history.messages() {
-            if let Message::ZooKeeper(packet) = &envelope.message
-                && let Packet::Connected(connected) = &**packet
-                && connected.session != SessionId::NONE
-            {
-                clients.insert((connected.session, envelope.sent), envelope.to);
+            if let Some(session) = session_in(&envelope.message) {
+                clients.insert((session, envelope.sent), envelope.to);
             }
         }
         Self(clients)
@@ -344,6 +341,13 @@ impl Sessions {
         let mut all = self.0.range((session, RecordId(0))..=(session, RecordId(u32::MAX)));
         all.clone().rfind(|it| it.0.1 <= now).or_else(|| all.next()).map(|it| *it.1)
     }
+}
+
+/// Returns the session that a server gives to a client with this message.
+pub fn session_in(message: &Message) -> Option<SessionId> {
+    let Message::ZooKeeper(packet) = message else { return None };
+    let Packet::Connected(connected) = &**packet else { return None };
+    (connected.session != SessionId::NONE).then_some(connected.session)
 }
 
 #[cfg(test)]

@@ -26,11 +26,15 @@ pub struct SentinelSettings {
 }
 
 impl SentinelSettings {
+    /// The name of the master in each scenario. Source: the sample `sentinel.conf`.
+    #[doc(hidden)]
+    pub const MASTER_NAME: &str = "mymaster";
+
     /// Returns the default settings for a master and a quorum, which have no defaults.
     pub const fn new(master: NodeId, quorum: u32) -> Self {
         Self {
             // Source: `sentinel.conf`, as it is delivered.
-            master_name: Bytes::from_static(b"mymaster"),
+            master_name: Bytes::from_static(Self::MASTER_NAME.as_bytes()),
             master,
             quorum,
             // Source: `sentinel_default_down_after`.

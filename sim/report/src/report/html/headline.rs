@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::time::Duration;
 
-use fencepost_faults::{Fault, HOLDER, REQUESTER};
+use fencepost_faults::{Fault, HOLDER, REQUESTER, REST};
 
 use crate::judge::{Level, Verdict, ViolationKind};
 use crate::scenario::{Outcome, Scenario};
@@ -124,6 +124,7 @@ pub fn clause(fault: &Fault) -> String {
     let in_words = |node: &str| match node {
         HOLDER => "the holder".to_owned(),
         REQUESTER => "the client behind the event".to_owned(),
+        REST => "the other clients and servers".to_owned(),
         node => node.to_owned(),
     };
     let action = fault.action.renamed(in_words);

@@ -56,7 +56,9 @@ pub fn check(log: &Log, judged: &Verdict) -> CheckerResult {
     let has_writes = shop.has_token_on_order || shop.has_order_without_token;
     let violations = judged.violations.iter().filter(|it| is_judged_here(it.kind));
     let violations = violations.filter(|it| it.kind != StaleWrite || has_writes).cloned();
-    let unjudged = judged.unjudged.iter().filter(|it| is_judged_here(it.kind)).cloned();
+    // A program does not say when it drops an order, so the judge would take each such order for an unfinished one.
+    let unjudged =
+        judged.unjudged.iter().filter(|it| is_judged_here(it.kind) && it.kind != Oversell).cloned();
     let unused_shop = (!shop.is_used).then_some((Oversell, "the shop was never used"));
     let reasons =
         unseen_kinds.iter().map(|kind| (*kind, why_no_holds(log).in_words())).chain(unused_shop);

@@ -86,7 +86,7 @@ class Picture {
     this.step = step;
     const { at, text, tone } = this.steps[step];
     // The simulator has escaped all names in the parts.
-    this.drawing.innerHTML = this.parts.filter(([steps]) => steps & (1 << step)).map(([, part]) => part).join("");
+    this.drawing.innerHTML = this.parts.filter(([steps]) => steps.includes(step)).map(([, part]) => part).join("");
     const boxes = [...this.drawing.querySelectorAll(".machine")].map((box) => [...box.querySelectorAll("text")].map((line) => line.textContent).join(" "));
     this.drawing.setAttribute("aria-label", boxes.join(". "));
     this.sentence.textContent = text;

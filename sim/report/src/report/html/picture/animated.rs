@@ -1,7 +1,5 @@
 //! Writes pictures as an SVG file that plays without a script, as a README needs it. It opens on the result.
 
-use std::collections::BTreeSet;
-
 use fencepost_models::shop::Fencing;
 use maud::{Markup, PreEscaped, html};
 
@@ -76,7 +74,7 @@ fn svg(headline: &str, title: &str, panels: &[Panel]) -> String {
     let width = WIDTH + MARGIN * if is_row { 4 } else { 2 };
     let (title, mut top) = paragraph("heading", title, Tone::Plain, (width - 2 * MARGIN, MARGIN));
     let headings = panels.iter().map(|it| heading(it).1).max().unwrap_or_default();
-    let (mut patterns, mut drawn, mut height) = (BTreeSet::new(), Vec::new(), 0);
+    let (mut patterns, mut drawn, mut height) = (Vec::new(), Vec::new(), 0);
     for (place, panel) in panels.iter().enumerate() {
         let shown: Vec<usize> = beats.iter().map(|it| it[place]).collect();
         let (picture, own) = draw(&panel.picture, &shown, &mut patterns);
@@ -93,7 +91,7 @@ fn svg(headline: &str, title: &str, panels: &[Panel]) -> String {
         height = height.max(top + headings + own + 3 * MARGIN);
         top = if is_row { top } else { height };
     }
-    let rules: String = patterns.into_iter().map(|it| rule(it, beats.len())).collect();
+    let rules: String = patterns.iter().enumerate().map(|it| rule(it.0, it.1)).collect();
     let style = format!(
         "{COLOURS}{STYLE}@media (prefers-reduced-motion: no-preference) {{\n\
          .machines .arrow circle, .machines .gauge .rest {{ animation-iteration-count: infinite; }}\n{rules}}}"
@@ -156,31 +154,31 @@ fn paragraph(class: &str, text: &str, tone: Tone, (width, top): (i32, i32)) -> (
 }
 
 /// Returns a picture with its sentences, and its height. `shown` has its step for each beat. Without motion, it shows the first beat.
-fn draw(picture: &Picture, shown: &[usize], patterns: &mut BTreeSet<u32>) -> (Markup, i32) {
+fn draw(picture: &Picture, shown: &[usize], patterns: &mut Vec<Vec<bool>>) -> (Markup, i32) {
     let (mut parts, mut height) = (picture.parts.clone(), picture.height);
     for (place, step) in picture.steps.iter().enumerate() {
         let text = format!("{}. {}", place + 1, step.text);
         let (sentence, bottom) =
             paragraph("sentence", &text, step.tone, (picture.width, picture.height + 2));
         height = height.max(bottom);
-        parts.push((1 << place, sentence.into_string()));
+        parts.push((vec![place], sentence.into_string()));
     }
-    let beats_of = |steps: u16| {
-        (0..).zip(shown).map(|(beat, step)| u32::from(steps >> step & 1) << beat).sum()
-    };
-    let parts: Vec<(u32, String)> = parts.into_iter().map(|it| (beats_of(it.0), it.1)).collect();
-    patterns.extend(parts.iter().map(|it| it.0));
-    let markup = html! {
-        @for (pattern, part) in &parts {
-            g class={ "at" (pattern) } opacity=(pattern & 1) { (PreEscaped(part)) } "\n"
-        }
-    };
-    (markup, height)
+    let mut markup = String::new();
+    for (steps, part) in parts {
+        let pattern = Vec::from_iter(shown.iter().map(|step| steps.contains(step)));
+        let known = patterns.iter().position(|it| *it == pattern);
+        let (number, opacity) = (known.unwrap_or(patterns.len()), u8::from(pattern[0]));
+        patterns.extend(known.is_none().then_some(pattern));
+        markup +=
+            &html! { g class={ "at" (number) } opacity=(opacity) { (PreEscaped(part)) } "\n" }
+                .into_string();
+    }
+    (PreEscaped(markup), height)
 }
 
 /// Returns the animation that shows a part at the beats of a pattern.
-fn rule(pattern: u32, beats: usize) -> String {
-    let is_on = |beat: usize| pattern >> beat & 1;
+fn rule(number: usize, pattern: &[bool]) -> String {
+    let (beats, is_on) = (pattern.len(), |beat: usize| u8::from(pattern[beat]));
     let changes = (0..beats).filter(|beat| *beat == 0 || is_on(*beat) != is_on(beat - 1));
     let frame = |beat: usize| {
         let at = beat * 10_000 / beats;
@@ -188,6 +186,6 @@ fn rule(pattern: u32, beats: usize) -> String {
     };
     let (frames, seconds) = (changes.map(frame).collect::<String>(), beats * SECONDS_FOR_A_BEAT);
     format!(
-        ".at{pattern}{{animation:at{pattern} {seconds}s step-end infinite}}@keyframes at{pattern}{{{frames}}}\n"
+        ".at{number}{{animation:at{number} {seconds}s step-end infinite}}@keyframes at{number}{{{frames}}}\n"
     )
 }

@@ -16,15 +16,15 @@ const COLOURS: usize = 6;
 /// A badge rises by this much above its box.
 const BADGE: i32 = 12;
 
-/// Returns the parts from the bottom layer up. Each has a bit for every step that shows it.
-pub fn parts(layout: &Layout, steps: &[Step], frames: &[Frame]) -> Vec<(u16, String)> {
-    let mut layers: [Vec<(u16, String)>; 3] = Default::default();
+/// Returns the parts from the bottom layer up. Each has the numbers of the steps that show it.
+pub fn parts(layout: &Layout, steps: &[Step], frames: &[Frame]) -> Vec<(Vec<usize>, String)> {
+    let mut layers: [Vec<(Vec<usize>, String)>; 3] = Default::default();
     for (number, (step, frame)) in steps.iter().zip(frames).enumerate() {
         let mut add = |layer: usize, part: Markup| {
             let (layer, part) = (&mut layers[layer], part.into_string());
             match layer.iter_mut().find(|it| it.1 == part) {
-                Some(known) => known.0 |= 1 << number,
-                None => layer.push((1 << number, part)),
+                Some(known) => known.0.push(number),
+                None => layer.push((vec![number], part)),
             }
         };
         let mut canvas =

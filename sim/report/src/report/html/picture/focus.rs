@@ -108,7 +108,11 @@ impl<'h> Turns<'h> {
         let mut turns = Self { history, all: Vec::new(), threads: 0 };
         // The current turn of each thread, and whether it has a lock.
         let mut open: VecMap<(NodeId, u32), (usize, bool)> = VecMap::new();
+        let mut deaths = history.deaths().peekable();
         for (id, record, note) in history.notes() {
+            while let Some((_, death)) = deaths.next_if(|it| it.0 < id) {
+                open.iter_mut().filter(|it| it.0.0 == death.node).for_each(|it| it.1.1 = false);
+            }
             if let Some((client, sent)) = sender(history, id) {
                 // A conditional update is a whole turn.
                 let is_reader = open.keys().any(|it| it.0 == client);
@@ -187,6 +191,9 @@ impl<'h> Turns<'h> {
             return turns;
         };
         let own = self.all[own];
+        if let Some(rival) = self.rival(&own, at) {
+            return vec![rival, own];
+        }
         let others = || self.all.iter().filter(|it| **it != own);
         let is_between = |id: Option<RecordId>| own.began < id && id < Some(at);
         let writer = others().filter(|it| is_between(it.ordered)).min_by_key(|it| it.ordered);
@@ -201,6 +208,32 @@ impl<'h> Turns<'h> {
         };
         let rival = writer.or_else(holder).or_else(leader).or_else(earlier);
         rival.copied().into_iter().chain([own]).collect()
+    }
+
+    /// Returns the other turn that has sold the same piece as the order at this record, or that has made its token stale.
+    fn rival(&self, own: &Turn, at: RecordId) -> Option<Turn> {
+        let earlier = || self.history.notes().take_while(|it| it.0 < at);
+        let turn_of =
+            |(client, sent)| self.place(client, sent).map(|it| self.all[it]).filter(|it| it != own);
+        match self.history.note_of(self.history.record(at)?)? {
+            Note::WriteTaken { after: left, .. } => {
+                let is_same_piece =
+                    |it: &Note| matches!(it, Note::WriteTaken { after, .. } if after == left);
+                let sale = earlier().filter(|it| is_same_piece(it.2)).last()?.0;
+                Some(Turn { ordered: Some(sale), ..turn_of(sender(self.history, sale)?)? })
+            }
+            Note::Fenced { token: stale, .. } => {
+                let newer = || {
+                    earlier().filter_map(|(id, _, note)| match note {
+                        Note::StockServed { to, token, .. } if token > stale => Some((*to, id)),
+                        _ => None,
+                    })
+                };
+                // After a server has forgotten its counter, the higher token is that of an earlier turn.
+                turn_of(newer().find(|it| own.began < Some(it.1)).or_else(|| newer().last())?)
+            }
+            _ => None,
+        }
     }
 
     /// Returns the turn that goes on at a record, and the next one of another client.

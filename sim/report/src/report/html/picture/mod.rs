@@ -40,8 +40,8 @@ pub const STYLE: &str = include_str!("../page/picture.css");
 #[derive(Debug, Serialize)]
 pub struct Picture {
     pub steps: Vec<Step>,
-    /// The parts of the SVG. Each has a bit for every step that shows it.
-    parts: Vec<(u16, String)>,
+    /// The parts of the SVG. Each has the numbers of the steps that show it.
+    parts: Vec<(Vec<usize>, String)>,
     width: i32,
     height: i32,
 }
@@ -49,6 +49,13 @@ pub struct Picture {
 impl Picture {
     pub fn of(outcome: &Outcome, fencing: Fencing) -> Self {
         Self::within(outcome, fencing, layout::WIDTH)
+    }
+
+    /// Returns the steps without a drawing. They end with a refusal, where the picture goes on to the rival's sale.
+    pub fn steps_to_result(outcome: &Outcome, fencing: Fencing) -> Vec<Step> {
+        let (roles, focus) = (Roles::of(&outcome.run.history), Focus::of(outcome));
+        let focus = Focus { end: focus.result, ..focus };
+        steps::choose(events::all(outcome, &focus, Machines::new(outcome, &roles, fencing)))
     }
 
     /// The picture has this width if its boxes fit into it, and else the usual one.

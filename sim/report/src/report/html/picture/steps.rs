@@ -7,7 +7,8 @@ use serde::Serialize;
 use crate::world::SimTime;
 use crate::world::history::RecordId;
 
-const MOST_STEPS: usize = 12;
+/// Details fill a story up to this length. The steps on which its end rests can make it longer.
+const USUAL_STEPS: usize = 12;
 
 /// A box of the picture. The stock has its own box, also if a lock server keeps it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,7 +42,7 @@ pub enum Tone {
     Good,
 }
 
-/// How much a reader needs a step. The last ones go first.
+/// How much a reader needs a step. A story has each step up to `Cause`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Need {
     Result,
@@ -73,16 +74,39 @@ pub struct Step {
     /// Of the steps with the same topic, only the last one counts. A turn is known by its first record.
     #[serde(skip)]
     pub topic: Option<(&'static str, RecordId)>,
+    /// The records of earlier steps without which this one makes no sense, such as the pause before a waking.
+    #[serde(skip)]
+    pub rests_on: Vec<RecordId>,
 }
 
+/// Chooses from the result backwards. Each step brings the steps on which it rests.
 pub fn choose(all: Vec<Step>) -> Vec<Step> {
-    let mut latest_first: Vec<(usize, Step)> = all.into_iter().enumerate().rev().collect();
     let mut topics = std::collections::BTreeSet::new();
-    latest_first.retain(|(_, it)| it.topic.is_none_or(|topic| topics.insert(topic)));
-    latest_first.order_by_key(|(place, it)| (it.need, std::cmp::Reverse(*place)));
-    latest_first.truncate(MOST_STEPS);
-    latest_first.order_by_key(|(place, it)| (it.record, *place));
-    latest_first.into_iter().map(|(_, step)| step).collect()
+    let mut by_need = Vec::from_iter((0..all.len()).rev());
+    by_need.retain(|it| all[*it].topic.is_none_or(|topic| topics.insert(topic)));
+    by_need.order_by_key(|it| (all[*it].need, std::cmp::Reverse(*it)));
+    let mut chosen = Vec::new();
+    for place in by_need {
+        let before = chosen.len();
+        add_with_causes(&all, place, &mut chosen);
+        if all[place].need > Need::Cause && chosen.len() > USUAL_STEPS {
+            chosen.truncate(before);
+        }
+    }
+    chosen.order_by_key(|it| (all[*it].record, *it));
+    chosen.into_iter().map(|it| all[it].clone()).collect()
+}
+
+fn add_with_causes(all: &[Step], place: usize, chosen: &mut Vec<usize>) {
+    if chosen.contains(&place) {
+        return;
+    }
+    chosen.push(place);
+    for record in &all[place].rests_on {
+        if let Some(cause) = all.iter().position(|it| it.record == *record) {
+            add_with_causes(all, cause, chosen);
+        }
+    }
 }
 
 impl Step {

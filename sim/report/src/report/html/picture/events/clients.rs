@@ -131,7 +131,7 @@ impl Teller<'_, '_> {
         match note {
             Note::Acquired { reentered: false, .. } if self.holder.is_some() => {
                 let arrows = arrows_to(client, &self.partners(client), "the lock", Fate::Arrives);
-                let step = self.add(Need::Cause, &self.returns(client));
+                let step = self.add(Need::Detail, &self.returns(client));
                 (step.arrows, step.topic) = (arrows, topic);
             }
             Note::Releasing { .. } => self.forget_later_turn(client),
@@ -190,8 +190,21 @@ impl Teller<'_, '_> {
                         .map(|it| format!(" with the last answer of {}", self.name(*it))),
                 );
             }
+            // A server has lost its key while the answers were under way.
+            [server, ..]
+                if machines.ranks.is_empty()
+                    && grantors.len() * 2 <= roles.servers.len()
+                    && machines.grant_of(server, client).is_some_and(|it| machines.is_key(&it)) =>
+            {
+                text += &format!(
+                    ", which by now is on only {} of {} servers",
+                    grantors.len(),
+                    roles.servers.len()
+                );
+            }
             [server] => {
-                let rank = machines.rank(server).map(|it| format!("the {} ", it.word()));
+                let age = if machines.is_replaced(server) { "old " } else { "" };
+                let rank = machines.rank(server).map(|it| format!("the {age}{} ", it.word()));
                 text += &format!(" from {}{}", rank.unwrap_or_default(), self.name(server));
             }
             _ if (roles.servers.len() / 2 + 1..roles.servers.len()).contains(&grantors.len()) => {
@@ -214,9 +227,14 @@ impl Teller<'_, '_> {
         let has_copy = |it: &NodeId| machines.grant_of(*it, client).is_some();
         let (copied, uncopied): (Vec<NodeId>, Vec<NodeId>) =
             replicas.into_iter().partition(has_copy);
-        if is_second {
-            let others = roles.clients.iter().filter(|it| **it != client && self.believes(**it));
-            let others: Vec<String> = others.map(|it| self.name(*it).to_owned()).collect();
+        // A third holder has no steps, and the end does not rest on it.
+        let is_rival = |it: &&NodeId| {
+            **it != client && self.believes(**it) && self.focus.turn(**it, self.id).is_some()
+        };
+        let others = Vec::from_iter(
+            roles.clients.iter().filter(is_rival).map(|it| self.name(*it).to_owned()),
+        );
+        if is_second && !others.is_empty() {
             let believe =
                 if others.len() == 1 { "believes that it holds" } else { "believe that they hold" };
             text += &format!(", while {} still {believe} it", list(&others));
@@ -234,9 +252,13 @@ impl Teller<'_, '_> {
                 |it: &NodeId| arrow(Spot::Node(*master), Spot::Node(*it), "copy", Fate::OnItsWay);
             arrows.extend(uncopied.iter().map(copy));
         }
+        // Only a promotion explains why two masters grant the lock.
+        let has_other_grantor = self.holder.as_ref().is_some_and(|it| it.1 != grantors);
+        let promotions = if has_other_grantor { self.promotions.clone() } else { Vec::new() };
         let step = self.add(Need::Turn, &text);
+        step.rests_on = promotions;
         (step.arrows, step.tone) = (arrows, if is_second { Tone::Bad } else { Tone::Plain });
-        if !is_second {
+        if !is_second || self.holder.is_none() {
             (self.holder, self.uncopied) = (Some((client, grantors)), uncopied);
         }
         self.restarted.clear();
@@ -360,10 +382,13 @@ impl Teller<'_, '_> {
         }
         let label = token.map_or(what.to_owned(), |it| format!("{what}, token {it}"));
         let is_last = is_oversell || follows_refusal || is_result && fate == Fate::Refused;
+        // A leader's later orders must not take the place of the one that collides.
+        let is_later = turn.ordered < Some(self.id);
         let step = self.add(if is_last { Need::Result } else { Need::Turn }, &text);
         step.about = vec![Spot::Store];
         step.arrows.push(arrow(Spot::Node(from), Spot::Store, &label, fate));
-        step.topic = (!is_last).then_some((note.kind(), turn.asked));
+        step.topic =
+            (!is_last).then_some((note.kind(), if is_later { turn.until } else { turn.asked }));
         step.tone = match fate {
             Fate::Refused => Tone::Good,
             _ if follows_refusal => Tone::Good,

@@ -4,13 +4,14 @@ use fencepost_faults::{Action, FaultClass};
 use fencepost_models::machine::NodeId;
 
 use super::super::focus::has_fired;
-use super::{Fate, Need, Spot, Teller, Tone, arrow};
+use super::{Fate, Need, Teller, Tone, arrow};
 use crate::report::describe::View as _;
 use crate::report::html::headline::{clause, list, spaced};
-use crate::world::history::{Event, FaultId};
+use crate::world::FaultOutcome;
+use crate::world::history::{Event, FaultId, MessageId, RecordId};
 
 /// A larger side of a cut has only its number in the sentence.
-const MOST_NAMES: usize = 6;
+const MOST_NAMES: usize = 8;
 
 impl Teller<'_, '_> {
     pub(super) fn of_fault(&mut self) {
@@ -20,6 +21,7 @@ impl Teller<'_, '_> {
                 self.fault(fault)
             }
             Event::Started { incarnation: 1.. } => self.restart(),
+            Event::Held(message) => self.held(message),
             _ if self.id < self.first => {}
             Event::FaultEnded(fault)
                 if has_fired(self.machines.outcome, fault.0)
@@ -27,34 +29,40 @@ impl Teller<'_, '_> {
                         .action(fault)
                         .is_some_and(|it| it.kind().class() == FaultClass::CutsLinks) =>
             {
-                self.add(Need::Aside, "the network cut is over").about.clear();
+                self.add(self.need_of(fault), "the network cut is over").about.clear();
             }
-            Event::Held(message) => {
-                let sent = state.history().message(message);
-                let (what, from, to) =
-                    (sent.message.word(), self.name(sent.from), self.name(sent.to));
-                let held = arrow(
-                    self.spot(sent.from),
-                    self.spot(sent.to),
-                    &format!("{what}, delayed"),
-                    Fate::OnItsWay,
-                );
-                let step = self.add(
-                    Need::Cause,
-                    &format!("the network delays the {what} from {from} to {to}"),
-                );
-                (step.tone, step.arrows) = (Tone::Fault, vec![held]);
+            Event::ClockJumped { .. } if self.ends_a_told_fault() => {
+                self.add(Need::Detail, &format!("the clock of {} is right again", self.name(node)));
             }
-            Event::Resumed if self.focus.turn(node, self.id).is_some() => {
+            Event::Blocked(message) => self.late_order(
+                message,
+                "The cut blocks it, and TCP tries again after longer and longer waits",
+            ),
+            Event::Waiting(message) => {
+                self.late_order(message, "It waits in the socket of the paused store")
+            }
+            Event::Resumed if self.ends_a_told_fault() => {
                 let belief = if self.believes(node) {
                     ", and still believes that it holds the lock"
                 } else {
                     ""
                 };
-                self.add(Need::Cause, &format!("{} wakes up{belief}", self.name(node)));
+                let need = if self.focus.turn(node, self.id).is_some()
+                    || self.machines.is_replaced(node)
+                {
+                    Need::Cause
+                } else {
+                    Need::Aside
+                };
+                self.add(need, &format!("{} wakes up{belief}", self.name(node)));
             }
             _ => {}
         }
+    }
+
+    /// A fault without an effect has no step, so its end has none.
+    fn ends_a_told_fault(&self) -> bool {
+        self.faults.iter().any(|it| Some(it.1) == self.fault_behind())
     }
 
     fn fault(&mut self, id: FaultId) {
@@ -85,30 +93,92 @@ impl Teller<'_, '_> {
             }
             _ => clause(fault),
         };
-        let hit = fault.action.nodes();
-        let nodes = (0..).map(NodeId).zip(&run.history.nodes);
-        let hit: Vec<NodeId> =
-            nodes.filter(|it| hit.contains(&it.1.as_str())).map(|it| it.0).collect();
-        let clients = &self.machines.state.roles.clients;
-        let is_bystander = |node: &NodeId| {
-            clients.contains(node) && self.focus.turns.iter().all(|it| it.client != *node)
-        };
-        let began = self
-            .focus
-            .turns
-            .iter()
-            .filter_map(|it| run.history.record(it.began?))
-            .map(|it| it.at)
-            .min();
-        let is_over = began
-            .zip(fault.length)
-            .is_some_and(|(began, length)| began.saturating_since(self.record.at) > length);
-        let need = if is_over || hit.iter().all(is_bystander) { Need::Aside } else { Need::Cause };
-        let about: Vec<Spot> = hit.into_iter().map(|it| self.spot(it)).collect();
-        let step = self.add(need, &text);
+        self.faults.push((id, self.id));
+        let about = Vec::from_iter(self.sides(id).concat().into_iter().map(|it| self.spot(it)));
+        let step = self.add(self.need_of(id), &text);
         step.tone = Tone::Fault;
         if about.len() <= 3 {
             step.about.extend(about);
         }
+    }
+
+    /// A fault is a cause unless it hits only other clients, or its effect is over before the turns.
+    fn need_of(&self, id: FaultId) -> Need {
+        let run = &self.machines.outcome.run;
+        let is_bystander = |node: &NodeId| {
+            self.machines.state.roles.clients.contains(node)
+                && self.focus.turns.iter().all(|it| it.client != *node)
+        };
+        let first = run.history.record(self.first).map(|it| it.at.elapsed());
+        let is_over = run.faults[id.0 as usize].over_at().is_some_and(|it| Some(it) < first);
+        let hits_bystanders = self.sides(id).iter().any(|it| it.iter().all(is_bystander));
+        if is_over || hits_bystanders { Need::Aside } else { Need::Cause }
+    }
+
+    /// Returns the one or two groups of nodes that a fault names.
+    fn sides(&self, id: FaultId) -> Vec<Vec<NodeId>> {
+        let run = &self.machines.outcome.run;
+        let (one, other) = run.faults[id.0 as usize].fault.action.sides();
+        let nodes = |side: &[String]| {
+            let all = (0..).map(NodeId).zip(&run.history.nodes);
+            all.filter(|it| side.contains(it.1)).map(|it| it.0).collect()
+        };
+        [one, other].into_iter().filter(|it| !it.is_empty()).map(nodes).collect()
+    }
+
+    /// Returns the steps so far of the faults whose sides `is_it` accepts.
+    pub(super) fn faults_so_far(&self, is_it: &dyn Fn(&[Vec<NodeId>]) -> bool) -> Vec<RecordId> {
+        self.faults.iter().filter(|it| is_it(&self.sides(it.0))).map(|it| it.1).collect()
+    }
+
+    /// Returns the begin of the fault whose end is the current record or its cause.
+    pub(super) fn fault_behind(&self) -> Option<RecordId> {
+        let cause = self.record.cause.and_then(|it| self.machines.state.history().record(it));
+        let mut records = [self.record].into_iter().chain(cause);
+        records.find(|it| matches!(it.event, Event::FaultEnded(_)))?.cause
+    }
+
+    /// The last order of a turn leaves its client long before the store gets it.
+    fn late_order(&mut self, message: MessageId, why: &str) {
+        let history = self.machines.state.history();
+        let sent = history.message(message);
+        let order =
+            self.focus.turn(sent.from, sent.sent).and_then(|it| history.record(it.ordered?));
+        let topic = Some(("late order", sent.sent));
+        if order.and_then(|it| history.brought_by(it)) != Some(message)
+            || self.steps.iter().any(|it| it.topic == topic)
+        {
+            return;
+        }
+        let what = sent.message.word();
+        let late = arrow(self.spot(sent.from), self.spot(sent.to), &what, Fate::OnItsWay);
+        let step =
+            self.add(Need::Cause, &format!("{} sends its {what}. {why}", self.name(sent.from)));
+        (step.arrows, step.topic) = (vec![late], topic);
+    }
+
+    /// A fault holds a message back. It is the last such fault of that link.
+    fn held(&mut self, message: MessageId) {
+        let (run, now) = (&self.machines.outcome.run, self.record.at);
+        let sent = run.history.message(message);
+        let (what, from, to) = (sent.message.word(), self.name(sent.from), self.name(sent.to));
+        let holds_it = |it: &&FaultOutcome| {
+            it.fault.kind().class() == FaultClass::Holds
+                && it.fired
+                && it.fault.action.nodes() == [from, to]
+                && it.began_at <= Some(now)
+        };
+        let faults = (0..).map(FaultId).zip(&run.faults).filter(|it| holds_it(&it.1));
+        let fault = faults.max_by_key(|it| it.1.began_at).map(|it| it.0);
+        self.faults.extend(fault.map(|it| (it, self.id)));
+        let held = arrow(
+            self.spot(sent.from),
+            self.spot(sent.to),
+            &format!("{what}, delayed"),
+            Fate::OnItsWay,
+        );
+        let need = fault.map_or(Need::Cause, |it| self.need_of(it));
+        let step = self.add(need, &format!("the network delays the {what} from {from} to {to}"));
+        (step.tone, step.arrows) = (Tone::Fault, vec![held]);
     }
 }

@@ -9,15 +9,17 @@ mod servers;
 
 use fencepost_models::lean::VecMap;
 use fencepost_models::machine::NodeId;
+use fencepost_models::note::Note;
+use fencepost_models::zookeeper::protocol::SessionId;
 
 use super::focus::Focus;
-use super::machines::Machines;
+use super::machines::{Machines, Rank};
 use super::steps::{Arrow, Fate, Need, Spot, Step, Tone};
 use crate::judge::ViolationKind;
 use crate::report::describe::{self, View as _};
 use crate::report::html::headline::capitalised;
 use crate::scenario::Outcome;
-use crate::world::history::{Event, Record, RecordId};
+use crate::world::history::{Event, FaultId, Record, RecordId};
 
 struct Teller<'t, 'o> {
     focus: &'t Focus<'o>,
@@ -38,10 +40,18 @@ struct Teller<'t, 'o> {
     promoted: Option<NodeId>,
     /// The servers that have started again without that grant, each with the place of its step.
     restarted: Vec<(NodeId, usize)>,
+    /// The client of the turns whose lock each server had when it died.
+    died_with: VecMap<NodeId, Option<NodeId>>,
+    /// The record of the step of each fault.
+    faults: Vec<(FaultId, RecordId)>,
+    /// The record of each promotion.
+    promotions: Vec<RecordId>,
     /// The step for a waiting client that has some of the independent servers. It counts once the client gives them back.
     attempt: Option<(NodeId, Step)>,
     /// The server that has had the last message of each client, and the record of that client's last heartbeat.
     heard: VecMap<NodeId, (NodeId, Option<RecordId>)>,
+    /// The last ZooKeeper session that each client has got.
+    sessions: VecMap<NodeId, SessionId>,
 }
 
 pub fn all<'o>(outcome: &'o Outcome, focus: &Focus<'o>, machines: Machines<'o>) -> Vec<Step> {
@@ -60,8 +70,12 @@ pub fn all<'o>(outcome: &'o Outcome, focus: &Focus<'o>, machines: Machines<'o>) 
         uncopied: Vec::new(),
         promoted: None,
         restarted: Vec::new(),
+        died_with: VecMap::new(),
+        faults: Vec::new(),
+        promotions: Vec::new(),
         attempt: None,
         heard: VecMap::new(),
+        sessions: VecMap::new(),
     };
     for (id, record) in (0..=focus.end.0).map(RecordId).zip(records) {
         (teller.id, teller.record) = (id, record);
@@ -89,6 +103,11 @@ impl<'o> Teller<'_, 'o> {
                 let state = &self.machines.state;
                 self.is_shared =
                     state.shares_next(record.node) || state.gets_permit_next(record.node);
+                if let Note::ReplicaOf { master } = note
+                    && self.machines.is_replaced(record.node)
+                {
+                    self.demotion(*master);
+                }
                 self.machines.apply(id, record);
                 self.of_majority(note);
                 self.of_server(note);
@@ -101,7 +120,17 @@ impl<'o> Teller<'_, 'o> {
                         Some((note.kind(), RecordId(record.node.0.into())));
                 }
             }
+            // The turns can rest on an earlier promotion.
+            Event::Noted(note) => {
+                self.machines.apply(id, record);
+                if Rank::after(self.machines.state.history().note(note)) == Some(Rank::Master) {
+                    self.promotion(None, false);
+                }
+            }
             _ => {
+                if matches!(record.event, Event::FaultBegan(_)) {
+                    self.note_grant_at_stake();
+                }
                 self.machines.apply(id, record);
                 self.of_fault();
             }
@@ -160,6 +189,7 @@ impl<'o> Teller<'_, 'o> {
             arrows: Vec::new(),
             is_expiry: false,
             topic: None,
+            rests_on: Vec::from_iter(self.fault_behind()),
         });
         &mut self.steps[place]
     }

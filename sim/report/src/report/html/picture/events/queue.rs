@@ -3,7 +3,8 @@
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::Note;
 use fencepost_models::zookeeper::protocol::Zxid;
-use fencepost_world::owners::Asker;
+use fencepost_world::owners::zookeeper::session_in;
+use fencepost_world::owners::{Asker, Grant};
 
 use super::super::copies::Entry;
 use super::super::machines::Rank;
@@ -35,7 +36,7 @@ impl Teller<'_, '_> {
         let text = format!(
             "{} joins the queue as no. {number}, behind {}",
             self.name(client),
-            self.name(ahead)
+            if ahead == client { "an older request of its own" } else { self.name(ahead) }
         );
         let step = self.add(Need::Detail, &text);
         (step.about, step.arrows, step.topic) = (vec![Spot::Node(client)], arrows, Some(topic));
@@ -80,6 +81,9 @@ impl Teller<'_, '_> {
 
     /// A message has arrived. The first heartbeat of a holder is a step.
     pub(super) fn of_session(&mut self, message: &Envelope) {
+        if let Some(session) = session_in(&message.message) {
+            self.sessions.insert(message.to, session);
+        }
         let (client, server, roles) = (message.from, message.to, self.machines.state.roles);
         if self.machines.rank(server).is_none_or(|it| !matches!(it, Rank::Leader | Rank::Follower))
             || !roles.clients.contains(&client)
@@ -91,7 +95,12 @@ impl Teller<'_, '_> {
         *heard = (server, if is_heartbeat { Some(self.id) } else { heard.1 });
         let is_holder =
             self.holder.as_ref().is_some_and(|it| it.0 == client) && self.believes(client);
-        if is_heartbeat && is_holder && !self.has_told("heartbeat") && self.is_queued(client) {
+        if is_heartbeat
+            && is_holder
+            && !self.has_told("heartbeat")
+            && self.is_queued(client)
+            && self.keeps_session(client)
+        {
             let (text, first) = (
                 format!(
                     "{} sends heartbeats, which keep its session and its lock alive",
@@ -117,6 +126,21 @@ impl Teller<'_, '_> {
             Some((server, _)) => vec![*server],
             None => self.machines.grantors(client),
         }
+    }
+
+    /// Whether a client has left the session of a grant for a new one.
+    pub(super) fn has_left(&self, client: NodeId, grant: &Grant<'_>) -> bool {
+        let last = self.sessions.get(&client);
+        matches!(grant.asker, Some(Asker::Session(session)) if last.is_some_and(|it| *it != session))
+    }
+
+    fn keeps_session(&self, client: NodeId) -> bool {
+        let mut grants = self
+            .machines
+            .grantors(client)
+            .into_iter()
+            .filter_map(|it| self.machines.grant_of(it, client));
+        grants.any(|it| !self.has_left(client, &it))
     }
 
     fn is_queued(&self, client: NodeId) -> bool {

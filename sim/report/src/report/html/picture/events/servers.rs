@@ -2,7 +2,7 @@
 
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::Note;
-use fencepost_world::owners::{End, Lost};
+use fencepost_world::owners::{Asker, End, Lost};
 
 use super::super::machines::Rank;
 use super::{Fate, Need, Spot, Teller, Tone, arrow, arrows_to};
@@ -25,6 +25,7 @@ impl Teller<'_, '_> {
         self.old_lock_returns();
         match Rank::after(note) {
             Some(Rank::Master) => self.promotion(holder.filter(|it| self.believes(*it)), has_lock),
+            Some(Rank::Leader) if self.machines.state.roles.servers.len() == 1 => {}
             // The first election is no news.
             Some(Rank::Leader) if self.steps.iter().any(|it| it.tone == Tone::Fault) => {
                 self.election(holder.filter(|it| self.believes(*it)));
@@ -112,7 +113,7 @@ impl Teller<'_, '_> {
         }
     }
 
-    fn promotion(&mut self, holder: Option<NodeId>, has_lock: bool) {
+    pub(super) fn promotion(&mut self, holder: Option<NodeId>, has_lock: bool) {
         let server = self.record.node;
         let master = self.holder.as_ref().and_then(|it| it.1.first().copied());
         let is_lost = holder.is_some() && self.uncopied.contains(&server);
@@ -144,8 +145,34 @@ impl Teller<'_, '_> {
         let sentinel =
             state.brought_by(self.record).map(|it| it.from).filter(|it| state.is_watcher(*it));
         let by = sentinel.map(|it| format!(" by {}", self.name(it))).unwrap_or_default();
-        let step = self.add(Need::Cause, &format!("{name} is promoted to master{by}{knows}"));
+        let need = if self.id < self.first { Need::Aside } else { Need::Cause };
+        let is_server = |it: &NodeId| state.roles.servers.contains(it) || state.is_watcher(*it);
+        let faults = self.faults_so_far(&|sides| sides.iter().all(|it| it.iter().any(is_server)));
+        self.promotions.push(self.id);
+        let step = self.add(need, &format!("{name} is promoted to master{by}{knows}"));
+        step.rests_on = faults;
         step.arrows = arrows_to(server, sentinel.as_slice(), "promote", Fate::Arrives);
+    }
+
+    /// An old master learns of the new one. Its clients move there.
+    pub(super) fn demotion(&mut self, master: NodeId) {
+        let [old, new] = [self.record.node, master].map(|it| self.name(it));
+        let promotions = self.promotions.clone();
+        let text = format!(
+            "the old master {old} becomes a replica of {new}, so its own grants count no more"
+        );
+        self.add(Need::Cause, &text).rests_on = promotions;
+    }
+
+    /// A fault may kill a server. The client of its grant may not have the answer yet.
+    pub(super) fn note_grant_at_stake(&mut self) {
+        let (server, owners) = (self.record.node, &self.machines.state.owners);
+        if self.machines.state.is_down(server) {
+            return;
+        }
+        let grants = self.machines.grants(server);
+        let mut clients = grants.iter().filter_map(|it| owners.owner(it));
+        self.died_with.insert(server, clients.find(|it| self.focus.turn(*it, self.id).is_some()));
     }
 
     pub(super) fn restart(&mut self) {
@@ -153,9 +180,20 @@ impl Teller<'_, '_> {
         // The other servers of a group with a leader have the lock too.
         let is_alone = self.machines.rank(server).is_none_or(|it| it == Rank::Master);
         let holder = self.holder.as_ref().filter(|it| is_alone && it.1.contains(&server));
-        let Some(holder) = holder.map(|it| it.0).filter(|it| self.believes(*it)) else {
+        let holder = holder.map(|it| it.0).filter(|it| self.believes(*it));
+        let orders_later = |client: &NodeId| {
+            is_alone
+                && self.focus.turn(*client, self.id).is_some_and(|it| it.ordered > Some(self.id))
+        };
+        let Some(holder) =
+            holder.or(self.died_with.get(&server).copied().flatten().filter(orders_later))
+        else {
             let is_server = self.machines.state.roles.servers.contains(&server);
-            let need = if is_server && is_alone { Need::Cause } else { Need::Aside };
+            let need = if is_server && (is_alone || self.first < self.id) {
+                Need::Cause
+            } else {
+                Need::Aside
+            };
             self.add(need, &format!("{name} starts again"));
             return;
         };
@@ -206,20 +244,36 @@ impl Teller<'_, '_> {
         about.push(Spot::Node(server));
         let place =
             if about.len() > 1 { format!("{} servers", about.len()) } else { name.to_owned() };
+        // The release of an earlier attempt can arrive after the next grant.
+        let is_late = matches!(
+            (owners.remover(self.record, lost), lost.grant.asker),
+            (Some(Asker::Request(release)), Some(Asker::Request(request))) if release.sent < request.sent
+        );
+        let is_copy_of_earlier = lost.grant.said < turn
+            && self.promotions.iter().any(|it| lost.grant.said < *it)
+            && !is_old;
         let has_queue = self.machines.queue(server).is_some();
         let text = match (lost.end, rival) {
             (End::Removed { .. }, Some(rival)) => {
                 format!("{} removes the lock of {whose} on {place}", self.name(rival))
             }
-            (End::Removed { .. }, None) if !self.believes(owner) => return,
+            (End::Removed { .. }, None) if !self.believes(owner) && !is_late => return,
             (End::Removed { .. }, None) if remover.is_some() => {
                 format!("a request of {whose} removes its own lock on {place}")
             }
             (End::Removed { .. } | End::Forgotten, _) => {
                 format!("{whose} loses its lock on {place}")
             }
+            (End::Expired, _) if is_copy_of_earlier => {
+                format!("an earlier lock of {whose}, which {name} had copied, runs out there")
+            }
             (End::Expired, _) => format!("the lease of {whose} runs out on {place}"),
             (End::Evicted, _) => format!("{name} evicts the lock of {whose} to free memory"),
+            (End::SessionExpired, _) if self.has_left(owner, &lost.grant) => {
+                format!(
+                    "{whose} has opened a new session. {name} ends the old one and takes its lock away"
+                )
+            }
             (End::SessionExpired, _) if has_queue => {
                 let listener = self.name(self.listener(owner));
                 let leader =
@@ -232,7 +286,7 @@ impl Teller<'_, '_> {
                 format!("{name} ends the session of {whose} and takes its lock away")
             }
         };
-        let unaware = if self.believes(owner) {
+        let unaware = if self.believes(owner) && !is_copy_of_earlier {
             format!(", but {whose} does not know it")
         } else {
             String::new()
@@ -246,7 +300,11 @@ impl Teller<'_, '_> {
         } else {
             arrows_to(server, rival.as_slice(), "remove", Fate::Arrives)
         };
+        // A fault has delayed the request that removes the lock.
+        let faults =
+            self.faults_so_far(&|sides| remover.is_some_and(|it| sides.concat().contains(&it)));
         let step = self.add(if is_known { Need::Aside } else { Need::Turn }, &(text + &unaware));
+        step.rests_on = faults;
         (step.about, step.topic, step.tone) = (about, topic, Tone::Fault);
         (step.arrows, step.is_expiry) =
             (arrows, matches!(lost.end, End::Expired | End::SessionExpired));

@@ -1,0 +1,148 @@
+//! How long a run has to last. A run that ends before a stale write arrives would pass a broken lock.
+
+use std::time::Duration;
+
+use fencepost_faults::{Fault, FaultClass, Start};
+
+use super::{Backend, Fencing, Outcome, Scenario};
+use crate::judge::{StaleOrder, Unjudged, ViolationKind, stale_orders};
+use crate::world::{FaultOutcome, MAX_RETRANSMISSION_TIMEOUT, Role, effect_lasts};
+
+/// A run goes on for at most this long for a client that is not stale yet. Under a lease of a day, each run would
+/// take minutes.
+const PATIENCE: Duration = Duration::from_secs(600);
+
+impl Scenario {
+    /// Makes the run long enough for its faults in a row, a new master, two leases, and a turn of each buyer.
+    pub(super) fn with_enough_time(mut self) -> Self {
+        let lease = self.granted_lease().unwrap_or_default();
+        // An old master goes on granting the lock until the servers have settled again.
+        let failover =
+            |it: &Backend| sum([it.replaces_after().unwrap_or_default(), it.settles_after()]);
+        let failover = self.backend.as_ref().map(failover).unwrap_or_default();
+        let wait = |fault: &Fault| match &fault.start {
+            Start::At(at) => *at,
+            Start::When(it) => it.after.saturating_add(self.turn().saturating_mul(it.nth)),
+        };
+        let faults =
+            sum(self.faults.iter().flat_map(|it| [wait(it), effect_lasts(it).unwrap_or_default()]));
+        let opens = self.opens_after().saturating_add(self.shop.lock_use.rivals_after);
+        let turns = self.turn().saturating_mul(self.shop.buyers.into());
+        self.duration =
+            self.duration.max(whole_seconds(sum([opens, faults, failover, lease, lease, turns])));
+        self
+    }
+
+    /// Lets a run go on if it has ended while an order was stale or held up. Returns the longer scenario and its run,
+    /// which begins with the same events. `run` runs a scenario under the same seed.
+    ///
+    /// # Errors
+    ///
+    /// The longer run fails.
+    #[doc(hidden)]
+    pub fn go_on(
+        &self,
+        short: &Outcome,
+        run: &dyn Fn(&Self) -> Result<Outcome, String>,
+    ) -> Result<Option<(Self, Outcome)>, String> {
+        let ends = self.ends_of_delays(short);
+        let is_near = |end: &Duration| end.saturating_sub(self.duration) <= PATIENCE;
+        let freed = ends.iter().copied().filter(is_near).max().unwrap_or_default();
+        if freed <= self.duration && stale_orders(&short.run.history).is_empty() {
+            return Ok(ends.iter().find(|it| !is_near(it)).map(|end| {
+                let (mut outcome, end) = (short.clone(), end.as_secs());
+                let reason = format!(
+                    "a fault holds a client or the store up until {end}s: raise `duration`"
+                );
+                outcome.verdict.unjudged.push(Unjudged::new(ViolationKind::Oversell, reason));
+                (self.clone(), outcome)
+            }));
+        }
+        // The random faults depend on the duration, so they become the scenario's own.
+        let mut longer = self.clone().but(|it| it.faults.clone_from(&short.plan));
+        longer.draw_no_faults();
+        // A busy shop always has a next order. Only those count that have begun by now.
+        let last_begin = freed.max(self.duration).saturating_add(self.turn());
+        let (mut calm, mut more) = (last_begin, self.turn());
+        loop {
+            longer.duration = whole_seconds(calm.saturating_add(more));
+            let mut outcome = Outcome { declared: short.declared, ..run(&longer)? };
+            let mut stale = stale_orders(&outcome.run.history);
+            stale.retain(|it| it.since.elapsed() <= last_begin);
+            if stale.iter().all(|it| is_held_for_ever(it, &outcome)) {
+                // A write that never comes must not pass a store that would take any write.
+                if stale.is_empty() || self.fencing() != Fencing::Off || self.lock.has_stock() {
+                    outcome.verdict.unjudged.retain(|it| it.kind != ViolationKind::Oversell);
+                }
+                return Ok(Some((longer, outcome)));
+            }
+            calm = outcome
+                .run
+                .faults
+                .iter()
+                .filter_map(FaultOutcome::over_at)
+                .fold(calm, Duration::max);
+            // A database's driver can wait for ever on a dead connection. Such a run stays not judged.
+            if longer.duration.saturating_sub(calm) > self.longest_order() {
+                return Ok(Some((longer, outcome)));
+            }
+            more = whole_seconds(more).saturating_mul(4);
+        }
+    }
+
+    /// Returns when each fault is over that holds up a client or a store. Such a client need not be stale yet: its
+    /// lease can outlast the run, or its grant can wait in its socket.
+    fn ends_of_delays(&self, outcome: &Outcome) -> Vec<Duration> {
+        let mut parties = self.nodes();
+        parties.retain(|it| matches!(it.1, Role::Client | Role::Store));
+        let holds_up = |it: &&FaultOutcome| parties.iter().any(|party| delays(&it.fault, &party.0));
+        outcome.run.faults.iter().filter(holds_up).filter_map(FaultOutcome::over_at).collect()
+    }
+
+    /// Returns the longest work of one order.
+    fn turn(&self) -> Duration {
+        /// A buyer works before its read, before and after its write, and after each check of its lock.
+        const STEPS: u32 = 5;
+        let work = self.shop.buyer.work.1;
+        sum([self.shop.lock_use.hold.map_or(work, |it| it.1), work.saturating_mul(STEPS)])
+    }
+
+    /// Returns the time after which each order has ended, also if it waits in vain for the lock and for the store.
+    fn longest_order(&self) -> Duration {
+        let buyer = &self.shop.buyer;
+        let request = buyer.store_timeout.saturating_mul(buyer.retries.saturating_add(1));
+        sum([self.turn(), self.lock.stuck_after(), request, request, MAX_RETRANSMISSION_TIMEOUT])
+    }
+}
+
+/// Whether a fault makes the work or the messages of a node wait.
+fn delays(fault: &Fault, node: &str) -> bool {
+    use FaultClass::{CutsLinks, Holds, Slows, Stops};
+    matches!(fault.kind().class(), Stops | CutsLinks | Slows | Holds)
+        && fault.action.nodes().contains(&node)
+}
+
+/// Whether a fault without an end lies between an order and the store. That write never arrives.
+fn is_held_for_ever(order: &StaleOrder, outcome: &Outcome) -> bool {
+    let ends = [outcome.run.history.name(order.client), "store"];
+    let endless = outcome.run.faults.iter().filter(|it| it.fired && it.fault.length.is_none());
+    endless.map(|it| &it.fault).any(|fault| {
+        let (one, other) = fault.action.sides();
+        let has_end = |side: &[String]| side.iter().any(|it| ends.contains(&it.as_str()));
+        match fault.kind().class() {
+            FaultClass::Stops | FaultClass::CutsPower => has_end(one),
+            FaultClass::CutsLinks | FaultClass::Holds => {
+                has_end(one) && (other.is_empty() || has_end(other))
+            }
+            _ => false,
+        }
+    })
+}
+
+fn sum(times: impl IntoIterator<Item = Duration>) -> Duration {
+    times.into_iter().fold(Duration::ZERO, Duration::saturating_add)
+}
+
+const fn whole_seconds(time: Duration) -> Duration {
+    Duration::from_secs(time.as_secs().saturating_add(1))
+}

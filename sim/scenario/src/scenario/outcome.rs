@@ -1,0 +1,108 @@
+//! What a test can ask about one run.
+
+use std::ops::Range;
+use std::time::Duration;
+
+use fencepost_faults::{Action, Plan};
+use fencepost_models::note::Note;
+
+use crate::judge::{Verdict, ViolationKind, holds};
+use crate::world::{FaultOutcome, Run};
+
+/// A run and the judge's verdict on it.
+///
+/// ```
+/// use fencepost::judge::ViolationKind::Oversell;
+/// use fencepost::scenario::{Recipe, Scenario};
+///
+/// let race = Scenario::default().but(|s| (s.lock, s.backend) = (Recipe::None, None));
+/// let outcome = race.run(3)?;
+/// let first = outcome.verdict.first(Oversell).expect("two read that one is left");
+/// println!("{}, at {}: {}", first.kind, first.at, first.detail);
+/// assert!(outcome.run.history.record(first.record).is_some_and(|record| record.at == first.at));
+/// # Ok::<(), fencepost::scenario::Failure>(())
+/// ```
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Outcome {
+    /// The faults of the run: first the scenario's own, then those drawn at random.
+    pub plan: Plan,
+    pub run: Run,
+    pub verdict: Verdict,
+    /// The number of the scenario's own faults.
+    pub(super) declared: usize,
+}
+
+impl Outcome {
+    /// Joins a run and its verdict. The plan has the faults that the run lists.
+    #[doc(hidden)]
+    pub fn of(run: Run, verdict: Verdict) -> Self {
+        let plan = run.faults.iter().map(|outcome| outcome.fault.clone()).collect();
+        Self { plan, run, verdict, declared: 0 }
+    }
+
+    /// Returns the number of pieces that the shop has sold more than once.
+    ///
+    /// # Panics
+    ///
+    /// The number is 0, and the run could not have shown an oversale: it has ended
+    /// before the first stale write, it has sold nothing, or one of the scenario's own faults could do nothing.
+    /// `verdict.books.oversold()` has the number without this check.
+    #[track_caller]
+    pub fn oversold(&self) -> u64 {
+        let books = &self.verdict.books;
+        if books.oversold() == 0
+            && let Some(reason) = self.why_zero_says_nothing()
+        {
+            panic!("the oversale of seed {} is not judged: {reason}", self.run.seed);
+        }
+        books.oversold()
+    }
+
+    fn why_zero_says_nothing(&self) -> Option<String> {
+        let books = &self.verdict.books;
+        if books.sold == 0 && books.fenced_off > 0 {
+            return Some(
+                "the store refused every order. A lock without a token needs `TokenFrom::Store`"
+                    .to_owned(),
+            );
+        }
+        let mut declared = self.run.faults.iter().take(self.declared);
+        let in_vain =
+            declared.find_map(|it| Some(format!("`{}` {}", it.fault, self.why_in_vain(it)?)));
+        let unsold = || (books.sold == 0).then(|| "no client bought anything".to_owned());
+        in_vain.or_else(unsold).or_else(|| {
+            let reason = self.verdict.why_untested(ViolationKind::Oversell)?;
+            Some(format!("{reason}. A `sweep` waits for that write, if each fault has an end"))
+        })
+    }
+
+    fn why_in_vain(&self, fault: &FaultOutcome) -> Option<&'static str> {
+        let Some(began) = fault.began_at else {
+            return Some("never began. Its event did not come, or no node had that role then");
+        };
+        if self.is_failed_failover(fault) {
+            return Some("promoted no replica");
+        }
+        let mut later = self.run.history.notes().filter(|it| it.1.at >= began);
+        let sells_later =
+            later.any(|it| matches!(it.2, Note::WriteTaken { .. } | Note::StockWritten { .. }));
+        (self.verdict.books.remaining == 0 && !sells_later)
+            .then_some("began after the shop had sold out")
+    }
+
+    /// Whether a Sentinel got the command for a failover in vain, for example because it knew no replica.
+    #[doc(hidden)]
+    pub fn is_failed_failover(&self, fault: &FaultOutcome) -> bool {
+        let mut later = self.run.history.notes().filter(|it| Some(it.1.at) >= fault.began_at);
+        matches!(&fault.fault.action, Action::Failover { node } if node.starts_with("sentinel-"))
+            && later.all(|it| *it.2 != Note::Promoted)
+    }
+
+    /// Returns who believed that it held the lock, and from when to when, in the order of the grants.
+    pub fn holders(&self) -> Vec<(String, Range<Duration>)> {
+        let history = &self.run.history;
+        let grants = holds(history).into_iter().filter(|it| !it.reentered);
+        grants.map(|it| (it.holder_name(history), it.from.elapsed()..it.until.elapsed())).collect()
+    }
+}
