@@ -1,4 +1,5 @@
 //! RedLock on five independent servers. The holder needs three of them. It gets no token, so the store issues one.
+//! The client follows redsync, which has a time-out for a silent server. node-redlock 5 has none.
 
 use fencepost::prelude::*;
 

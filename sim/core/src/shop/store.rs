@@ -11,7 +11,10 @@
 //! ```
 //!
 //! Reads need the check too. Otherwise A could write between steps 2 and 3, and both would sell.
-//! The token comes from the lock, or from the store itself (`issue_token`).
+//! [`Fencing`] says which requests have it. A repeated order and an atomic decrement (`take`) need none.
+//!
+//! The token comes from the lock, or from the store itself (`issue_token`). The store then adds 1
+//! to its highest token in steps 1 and 2, and returns that number with the stock.
 //!
 //! The store keeps its data ([`Books`]) through every fault, like the commits of a database. The
 //! field `mark` there is the highest token.

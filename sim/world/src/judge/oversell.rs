@@ -1,5 +1,6 @@
 //! `oversell`: the pieces that are sold and those that are left do not add up to the first stock.
-//! These three numbers are the shop's *books*. The check adds them up after each write.
+//! These three numbers are the shop's *books*. The check adds them up after each write, and
+//! reports a write that widens or reverses the difference.
 //!
 //! For example, with 5 pieces:
 //!

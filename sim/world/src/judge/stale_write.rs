@@ -1,4 +1,4 @@
-//! `stale-write`: the store took a write of an old holder, after the lock had gone to a new one.
+//! `stale-write`: the store took a write of an old holder, after a new one had learnt of its grant.
 //!
 //! For example:
 //!

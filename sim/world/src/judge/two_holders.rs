@@ -9,7 +9,8 @@
 //! 5 s  B gets the lock. A's hold has not ended, so this is the violation.
 //! ```
 //!
-//! Two holders need not lose data. A fencing token does not prevent them. It prevents `oversell`.
+//! Two holders need not lose data. A fencing token does not prevent them. It prevents their lost
+//! update, if it never repeats and the store checks it in reads and writes.
 //!
 //! A client is a thread of a process; most processes have one. Two overlapping holds of one thread
 //! are not a violation here, for example two futures on a lock that is not reentrant. Other checks

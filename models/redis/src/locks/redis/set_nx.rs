@@ -16,7 +16,8 @@
 //! * **Release**: a script compares and deletes. It removes only the value that this holder has
 //!   set.
 //! * **No answer in time**: the try may have succeeded. The next try uses a new value, so the key
-//!   of the lost try blocks the lock until its expiry.
+//!   of the lost try blocks the lock until its expiry. A client `with_one_value` takes that key over.
+//! * **Replicas**: a client that waits for them deletes its key unless they confirm it.
 //! * **Expiry while held**: the holder is not notified, and this recipe does not check the clock.
 //!   This makes a pause or a slow write dangerous.
 //! * **No expiry**: with [`RedisLockSettings::NO_EXPIRY`], the script leaves out `PX`. A holder that

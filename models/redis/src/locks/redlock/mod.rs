@@ -31,7 +31,7 @@
 //! * **Expiry while held**: the holder is not notified and has to check the end of its validity.
 //!   With `extend`, the client renews the lease before that, again on a majority. If no renewal
 //!   succeeds before the validity is over, the client knows that it has lost the lock
-//!   ([`Note::LockLost`](crate::note::Note::LockLost)).
+//!   ([`Note::LockLost`](crate::note::Note::LockLost)). With `ignoring_loss`, it works on.
 //! * **The holder crashes**: the keys expire.
 //! * **Fencing tokens** do not exist. The value is random and does not show the order of the
 //!   grants. [`ValueAsToken`](Tokens::ValueAsToken) hands out the value as a token to demonstrate

@@ -12,7 +12,7 @@
 //!
 //! * **The answer to a creation is lost**: the node may exist. Its name contains the session's
 //!   number, so the client looks for such a node before it creates one.
-//! * **A release loses its connection**: the client does not repeat it. The node stays until the
+//! * **A release loses its connection**: `release` does not try again. The node stays until the
 //!   session ends, or until the client's next `acquire` finds it ([`Leftover`](super::Leftover)).
 //! * **The holder's session ends**: the next client gets the lock. The holder learns of that when
 //!   it reaches a server, or when it ends the session by itself ([`SessionEnd`]).

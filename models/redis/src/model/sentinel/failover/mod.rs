@@ -1,6 +1,6 @@
 //! Sentinel's failover. If a quorum of Sentinels finds the master down, a majority elects one of
 //! them, and that one promotes a replica. The master answers a write before its replicas have it,
-//! so the new master can lack a lock.
+//! so the new master can lack a lock. A planned failover (`SENTINEL FAILOVER`) needs no votes.
 //!
 //! For example:
 //!

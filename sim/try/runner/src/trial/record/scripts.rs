@@ -9,8 +9,35 @@ use fencepost_try_logic::log::Exchange;
 use crate::world::SimTime;
 use crate::world::history::{Event, History, Record};
 
+/// The changes of keys in the simulated Redis.
+#[derive(Default)]
+pub struct Changes {
+    keys: Vec<(SimTime, Name)>,
+    /// The connection whose request has made each of them. `None` stands for any other cause.
+    causes: Vec<Option<ConnectionId>>,
+}
+
+impl Changes {
+    pub fn follow(&mut self, note: &Note, record: &Record, history: &History) {
+        if let Some(key) = changed_key(note) {
+            self.keys.push((record.at, key));
+            self.causes.push(changer(record, history));
+        }
+    }
+
+    /// See [`is_idle`]. Of two scripts for one key in the same instant, only one may have changed it.
+    pub fn is_idle(&self, exchanges: &[Exchange], place: usize) -> bool {
+        let Exchange { connection, sent, .. } = exchanges[place];
+        let since = self.keys.partition_point(|it| it.0 <= sent)..self.keys.len();
+        let own = since
+            .take_while(|it| Some(self.keys[*it].0) <= exchanges[place].done)
+            .filter(|it| self.causes[*it].is_none_or(|cause| cause == connection));
+        is_idle(exchanges, place, &Vec::from_iter(own.map(|it| self.keys[it].clone())))
+    }
+}
+
 /// Returns the key that the simulated Redis has changed, if a note says so.
-pub fn changed_key(note: &Note) -> Option<Name> {
+fn changed_key(note: &Note) -> Option<Name> {
     match note {
         Note::KeySet { key, .. }
         | Note::KeyDeleted { key }
@@ -21,7 +48,7 @@ pub fn changed_key(note: &Note) -> Option<Name> {
 }
 
 /// Returns the connection of the request that has caused a note of the simulated Redis.
-pub fn changer(note: &Record, history: &History) -> Option<ConnectionId> {
+fn changer(note: &Record, history: &History) -> Option<ConnectionId> {
     match history.records()[note.cause?.0 as usize].event {
         Event::Delivered(id) => Some(history.message(id).connection),
         _ => None,

@@ -37,17 +37,12 @@ pub struct Reader {
     /// The places of the scripts for the Redis of the run, until their changes are known.
     scripts: Vec<usize>,
     /// The changes of keys in the simulated Redis. A program can turn the events of a real one off.
-    changes: Changes,
+    changes: scripts::Changes,
     lacks_events: bool,
-    /// The connections whose requests have made these changes, by their instant. `None` stands for
-    /// any other cause.
-    changers: BTreeMap<SimTime, Vec<Option<ConnectionId>>>,
     queues_of_zookeeper: zookeeper::Queues,
     /// The number of records that it has read.
     seen: usize,
 }
-
-type Changes = Vec<(SimTime, Name)>;
 
 /// Returns the requests in a message of a copy.
 pub fn requests_in(message: &Message) -> Vec<Request> {
@@ -93,35 +88,21 @@ impl Reader {
                     }
                 }
                 Event::Delivered(id) => self.deliver(id, history, copies, record.at),
-                Event::Noted(note) => {
-                    if let Some(key) = scripts::changed_key(history.note(note)) {
-                        self.changes.push((record.at, key));
-                        self.changers
-                            .entry(record.at)
-                            .or_default()
-                            .push(scripts::changer(record, history));
-                    }
-                }
+                Event::Noted(note) => self.changes.follow(history.note(note), record, history),
                 _ => {}
             }
         }
-        let (changes, exchanges) = (
-            of_real.unwrap_or(Some(&self.changes)).filter(|_| !self.lacks_events),
-            &mut self.traffic.exchanges,
-        );
+        let exchanges = &mut self.traffic.exchanges;
         let ended =
             Vec::from_iter(self.scripts.extract_if(.., |it| {
                 exchanges[*it].is_answered && exchanges[*it].done < Some(now)
             }));
         for place in ended {
-            // Of two scripts for one key in the same instant, only one may have changed it.
-            let Exchange { connection, done, .. } = exchanges[place];
-            let changers = done.and_then(|it| self.changers.get(&it)).filter(|_| of_real.is_none());
-            let were_others = changers
-                .is_some_and(|all| all.iter().all(|it| it.is_some_and(|it| it != connection)));
-            let is_queued = exchanges[place].reply.as_ref().is_none_or(|it| it.is_in_transaction);
-            exchanges[place].is_idle_script = were_others && !is_queued
-                || changes.is_some_and(|it| scripts::is_idle(exchanges, place, it));
+            exchanges[place].is_idle_script = match of_real {
+                Some(_) if self.lacks_events => false,
+                Some(known) => known.is_some_and(|it| scripts::is_idle(exchanges, place, it)),
+                None => self.changes.is_idle(exchanges, place),
+            };
         }
     }
 
