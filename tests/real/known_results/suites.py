@@ -115,7 +115,8 @@ def of_programs():
         level = report.get("level")
         result = {0: "passes", 1: level, 2: "refused", 4: level, 130: f"stopped, {level}"}.get(code, f"exit code {code}")
         found = result, (report.get("collision") or {}).get("mistake")
-        is_right = found == (program["result"], program.get("mistake")) and program.get("says", "") in " ".join(errors.split())
+        said = " ".join([*errors.split(), *report.get("warnings", [])])
+        is_right = found == (program["result"], program.get("mistake")) and program.get("says", "") in said
         return [] if is_right else [f"{found}: {errors}{report.get('doubts', '')}"]
 
     for name, program in tomllib.loads((HERE / "programs.toml").read_text()).items():

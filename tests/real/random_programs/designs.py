@@ -173,6 +173,8 @@ HARD = [
     Design("worker", "two", "lease", "gives-up", "redis", 60, 15, 3, "deploy", "exit-at-sigterm"),
     Design("cron", "one", "lease", "refused", "redis", 3000, 1000, 2, "everyday", "fail-open"),
     Design("service", "one", "lease", "refused", "mariadb", 60, 15, 3, "everyday", "loser-releases"),
+    Design("service", "two", "watchdog", "refused", "redis", 0, 15, 3, "everyday", "early-check"),
+    Design("worker", "once", "watchdog", "waits", "mariadb", 60, 15, 3, "everyday", "watchdog-outlives"),
 ]
 # The seed `correct` has one program of each form.
 CORRECT = [

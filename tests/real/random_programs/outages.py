@@ -115,6 +115,8 @@ WIDE = [
     Outage(lock="redlock", gate="partition", fence="deadline", flaw="majority-of-answers"),
     # The probe has to pass many other items before its last request.
     Outage(items="many", lock="redlock", loser="refused", work=200, gate="restart", fence="store"),
+    # The run without faults has only ten jobs, and a refused worker comes back to an item after minutes.
+    Outage(form="worker", items="many", lock="zookeeper", loser="refused", work=LONG_WORK, gate="partition", flaw="no-token"),
 ]
 
 

@@ -85,6 +85,9 @@ WIDE = [
     Service(feature="bundle", flaw="rare-early-release"),
     Service(form="tasks", feature="deadline", flaw="timeout-frees-lock"),
     Service(feature="claimed-key"),
+    # The load itself sends some orders twice. Their refusals show no stuck lock.
+    Service(form="tasks", items="few", lock="watchdog", loser="waits", work=0, feature="recorded-key"),
+    Service(form="tasks", lock="watchdog", loser="refused", work=0, feature="claimed-key", flaw="key-freed-after-error"),
 ]
 
 

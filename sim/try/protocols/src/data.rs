@@ -54,6 +54,11 @@ impl Request {
         hash(&[self.statement.name.as_bytes(), self.statement.id().as_bytes(), &options].concat())
     }
 
+    /// The same as [`Request::shape`], but equal for `EVAL` and `EVALSHA` of one script.
+    pub fn action(&self) -> u64 {
+        self.script.unwrap_or_else(|| self.shape())
+    }
+
     /// Whether it only opens, sets up or tests a connection.
     pub fn is_of_connection(&self) -> bool {
         let names_data = !self.accesses.is_empty() || self.control.is_some();

@@ -46,6 +46,8 @@ pub struct Request {
     pub is_streamed: bool,
     pub control: Option<Control>,
     pub unchanged: Unchanged,
+    /// A hash of the Lua script that it runs.
+    pub script: Option<u64>,
 }
 
 /// The data that a request touches in one place.
@@ -135,6 +137,7 @@ impl Request {
             is_streamed: false,
             control: None,
             unchanged: Unchanged::Unsaid,
+            script: None,
         }
     }
 

@@ -9,6 +9,9 @@ import time
 name = sys.argv[1]
 port = int(sys.argv[2]) if sys.argv[2:] else int(os.environ["REDIS_URL"].rsplit(":", 1)[1].split("/")[0])
 
+ENTER = "EVAL|if (redis.call('get',KEYS[1]) or ARGV[1]) ~= ARGV[1] then return 0 end"
+ENTER += f" redis.call('set',KEYS[1],ARGV[1],'px',30000) return 1|1|lock|{os.urandom(4).hex()}"
+
 
 def redis(line):
     with socket.create_connection(("127.0.0.1", port)) as link:
@@ -140,6 +143,84 @@ def marked_hash():  # Under a correct lock, one command sets the mark of an item
 
 def leased_script():  # Correct.
     return with_lock_of_item(lambda key: redis(f"EVAL|return redis.call('set',KEYS[1],1,'nx','ex',90)|1|{key}"))
+
+
+def kept_by_copy():  # A reentrant lock with a watchdog, whose release never comes. Its copy sells on.
+    if redis(ENTER) != "1":
+        return 429
+    if threading.active_count() == 1:
+        threading.Thread(target=renew_for_ever, daemon=True).start()
+    return racy()
+
+
+def renew_for_ever():
+    while True:
+        time.sleep(10)
+        redis("PEXPIRE|lock|30000")
+
+
+def sticky_owner():  # It is not stuck: the same lock ends when its copy gets no requests.
+    return racy() if redis(ENTER) == "1" else 429
+
+
+def token_on_write():  # An old write can land between the rival's read and its write.
+    if not redis("SET|lock|1|NX|PX|10000"):
+        return 429
+    token, left = redis("INCR|fence"), int(redis("GET|left") or 200)
+    script = "if tonumber(redis.call('get','mark') or 0) > tonumber(ARGV[1]) then return 0 end"
+    script += " redis.call('mset','mark',ARGV[1],KEYS[1],ARGV[2]) return redis.call('incr',KEYS[2])"
+    is_sold = redis(f"EVAL|{script}|2|left|sold|{token}|{left - 1}") != "0"
+    redis("DEL|lock")
+    return 200 if is_sold else 409
+
+
+def cancelled():  # A time-out ends the order, and its release with it.
+    if not redis("SET|lock|1|NX|PX|10000"):
+        return 429
+    began = time.monotonic()
+    redis("GET|sold")
+    if time.monotonic() > began + 0.4:
+        return 504
+    redis("INCR|sold")
+    redis("DEL|lock")
+    return 200
+
+
+def lonely_gift():  # One early order takes another path, and only much later requests name its data.
+    number = int(request.split()[1].split(b"?")[1])
+    is_gift = (number, os.environ["FENCEPOST_COPY"]) == (1, "1")
+    redis("DECR|left" if is_gift else "INCR|sold" if number < 50 else "GET|left")
+    return 200
+
+
+def count_up(releases_early=False, has_gifts=False):  # The copies come to an item at different times.
+    number = int(request.split()[1].split(b"?")[1])
+    item = (number + 12 * int(os.environ["FENCEPOST_COPY"])) % 24
+    if has_gifts and number % 7 == 0:
+        redis(f"INCR|count:{item}")
+    elif redis(f"SET|lock:{item}|1|NX|PX|10000"):
+        steps = [f"SET|count:{item}|{int(redis(f'GET|count:{item}') or 0) + 1}", f"DEL|lock:{item}"]
+        for step in reversed(steps) if releases_early else steps:
+            redis(step)
+    else:
+        return 429
+    redis("INCR|sold")
+    return 200
+
+
+def slow_to_its_lock():  # No everyday fault lasts until such a rival has come.
+    time.sleep(4)
+    return count_up(releases_early=True)
+
+
+def gift_without_lock():
+    return count_up(has_gifts=True)
+
+
+def two_writes_in_background():
+    redis("INCR|accepted")
+    threading.Timer(0.1, lambda: [redis("INCR|count:0"), redis("INCR|sold")]).start()
+    return 202
 
 
 if name == "big":  # It reads much while it starts, as a JVM does from a fat jar.

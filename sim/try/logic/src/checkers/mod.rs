@@ -7,7 +7,7 @@
 //! deaths     what a dead server excuses
 //! coverage   why the run could not have shown a failure
 //! evidence   what a pass rests on            collision  the two requests that have lost data
-//! upgrades   orders over a WebSocket
+//! upgrades   orders over a WebSocket         unreleased a lock that a job has left to its lease
 //! named      named faults that say little    warnings   what else the user should know
 //! ```
 
@@ -20,6 +20,7 @@ mod named;
 mod probe;
 mod progress;
 mod safety;
+mod unreleased;
 mod upgrades;
 mod warnings;
 
@@ -31,6 +32,7 @@ pub use self::findings::{Doubt, Evidence, Findings, Inconclusive, Patience, doub
 pub use self::named::SOLD_OUT;
 pub use self::probe::{Probed, probed};
 pub use self::safety::VERIFY;
+pub use self::unreleased::unreleased_lock;
 pub use self::warnings::is_advice;
 use crate::log::Log;
 use crate::settings::Settings;

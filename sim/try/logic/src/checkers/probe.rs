@@ -60,8 +60,11 @@ pub fn probed(settings: &Settings, log: &Log, rounds: &Rounds, played: &Played) 
     let on_item = played.item.as_ref().map(|it| format!(" on `{it}`")).unwrap_or_default();
     let stuck = |who: &str, until: SimTime| {
         let time = size_in_words(until.saturating_since(healed));
-        let wait = format!("{who} its work{on_item} in the {time} after the fault");
-        Probed::Stuck(until, format!("{wait}. Without the fault, the work goes on"))
+        let wait = match round.has_fault() {
+            true => format!("in the {time} after the fault. Without the fault, the work goes on"),
+            false => format!("for {time}"),
+        };
+        Probed::Stuck(until, format!("{who} its work{on_item} {wait}"))
     };
     let unserved = played.unserved(jobs, kind);
     let has_finished = |copy: &usize| {

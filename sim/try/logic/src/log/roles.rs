@@ -42,7 +42,7 @@ impl Log {
         };
         let writes = self.traffic.exchanges.iter().filter(is_write);
         let writes =
-            Vec::from_iter(writes.map(|it| Write { shape: it.request.shape(), exchange: it }));
+            Vec::from_iter(writes.map(|it| Write { shape: it.request.action(), exchange: it }));
         let shapes = |test: &dyn Fn(&Exchange) -> bool| {
             BTreeSet::from_iter(writes.iter().filter(|it| test(it.exchange)).map(|it| it.shape))
         };
@@ -78,7 +78,7 @@ impl Log {
                 by_place.entry(Roles::place_of(&write.request).unwrap_or_default()).or_insert(role);
             *known = role.max(*known);
         }
-        Roles { by_shape: roles, by_place }
+        Roles { by_action: roles, by_place }
     }
 
     /// Returns the shapes that seem to take, renew or release a lock, each with its first role.

@@ -6,6 +6,7 @@
 //!
 //! It knows an item only from the requests. So a job that has named none may be on any item.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use fencepost_world::SimTime;
@@ -29,6 +30,8 @@ pub struct RoundsRecord {
     pub repeated_calls: Vec<usize>,
     /// The calls with a request that a copy has got before. The added ones are among them.
     pub resent_calls: Vec<usize>,
+    /// The fingerprints of the requests so far, if [`Workload::has_unique_orders`] is set.
+    pub used_orders: BTreeSet<u64>,
     /// Whether the service turns a repeated request away, as one with idempotency keys does.
     /// It then gets only fresh requests of the load.
     pub refuses_repeats: bool,

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use fencepost_product::{Act, Group, Row, Target, Then};
-use fencepost_search::table::{KILLED, NO_ANSWER, SERVER_DOWN, SIGTERM};
+use fencepost_search::table::{KILLED, NO_ANSWER, PAUSE, SERVER_DOWN, SIGTERM};
 use fencepost_search::{Phase, Sum};
 use serde::{Deserialize, Serialize};
 
@@ -215,6 +215,16 @@ impl Round {
         (!needs_rival && !self.is_alone).then(|| Self { is_alone: true, ..self.clone() })
     }
 
+    /// Returns a round that only probes the same jobs. Unlike a control, a plan can save it.
+    pub fn without_fault(&self) -> Self {
+        let empty = Self::new(PAUSE, Duration::ZERO, Phase::BeforeSending, self.kind, &self.step);
+        Self { is_alone: self.is_alone, ..empty }
+    }
+
+    pub fn has_fault(&self) -> bool {
+        *self != self.without_fault()
+    }
+
     pub fn is_sum(&self) -> bool {
         self.then != Sum::default() || !self.then_cut.is_zero()
     }
@@ -240,6 +250,7 @@ impl Round {
             _ => format!("before `{request}`"),
         };
         let fault = match self.row {
+            _ if !self.has_fault() => format!("Copy {copy} did its job without any fault."),
             _ if self.is_outage() => self.outage_in_words(copy, size, &place),
             _ if self.order == Order::Abreast => {
                 format!("Copy {copy} sent each request at the same time as another copy.")

@@ -33,6 +33,9 @@ pub struct Workload {
     pub item_names: BTreeMap<u64, usize>,
     /// The requests of the load to each copy, in their order.
     pub requests: Vec<Vec<Expected>>,
+    /// Whether the work on an item has needed a new request each time, as it does with idempotency
+    /// keys. A request that the load sends twice is then no fresh one.
+    pub has_unique_orders: bool,
     /// The items to which each copy has turned, in their order.
     pub item_orders: Vec<Vec<String>>,
     /// The shortest time after which a key of the program expires.
@@ -152,7 +155,8 @@ pub enum Role {
 /// The roles of writes, as far as a whole run has shown them.
 #[derive(Clone, Debug, Default)]
 pub struct Roles {
-    pub by_shape: BTreeMap<u64, Role>,
+    /// The key is [`Request::action`].
+    pub by_action: BTreeMap<u64, Role>,
     /// For a write that only a fault brings about, such as the renewal in a long job.
     pub by_place: BTreeMap<String, Role>,
 }
@@ -171,8 +175,8 @@ impl Roles {
 
     pub fn of(&self, request: &Request) -> Role {
         let known = self
-            .by_shape
-            .get(&request.shape())
+            .by_action
+            .get(&request.action())
             .or_else(|| self.by_place.get(&Self::place_of(request)?));
         known.copied().unwrap_or_else(|| match request.statement.purpose {
             Purpose::Lock => Role::Take,

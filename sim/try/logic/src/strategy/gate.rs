@@ -37,7 +37,7 @@ pub struct AfterRounds {
     pub needs_races: bool,
     /// For how long a job has waited in an outage at most, if the rounds had one.
     pub wait_in_outage: Option<Duration>,
-    pub warning: Option<String>,
+    pub warnings: Vec<String>,
 }
 
 /// Plays the rounds, and repeats the run without faults if the attempts need its holds.
@@ -69,7 +69,7 @@ pub fn play_rounds(
         left: Some(limits.clone()),
         needs_races: false,
         wait_in_outage: None,
-        warning: None,
+        warnings: Vec::new(),
     };
     let has_faults = rows.iter().any(|it| Wanted::can_have(it) || is_outage(it))
         || !Wanted::of_named(named).rows.is_empty();
@@ -93,7 +93,7 @@ pub fn play_rounds(
                     player.results().any(|it| it.has_lost_data() && it.group() == Group::Everyday);
                 let outages = || player.results().filter(|it| is_outage(&it.attempt.row));
                 after.wait_in_outage = outages().next().map(|_| longest_stop);
-                after.warning = player.warning();
+                after.warnings = player.warnings();
                 // Only attempts aim at a renewal. `--assume` also needs them for real servers and long pauses.
                 let has_renewals = has_holds(first) && log.lock.facts.has(Need::Renewal);
                 let are_outages_done = outages().any(FaultResult::has_lost_data)

@@ -167,7 +167,7 @@ pub fn verdict(
             size_in_words(wait)
         );
     }
-    answer.warnings.extend(after.warning.filter(|_| !answer.run.findings.has_failed));
+    answer.warnings.extend(after.warnings.into_iter().filter(|_| !answer.run.findings.has_failed));
     Ok(answer)
 }
 

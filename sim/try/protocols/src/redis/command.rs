@@ -6,7 +6,7 @@ use super::table::{self, Keys, look_up};
 use crate::effect::Unchanged;
 use crate::operation::{Access, MOST_ITEMS, Request, Ttl};
 use crate::secrecy::Secrecy;
-use crate::statement::{Purpose, Statement};
+use crate::statement::{Purpose, Statement, hash};
 use crate::text::{self, HIDDEN};
 
 /// The only column of a string. The columns of a hash are its fields.
@@ -86,6 +86,7 @@ fn request(words: &[&[u8]]) -> Request {
         parameters: arguments,
         accesses,
         unchanged,
+        script: words.first().and_then(|it| script(&command, it)),
         control: table::control(&command),
         ..Request::new(statement, &text)
     }
@@ -118,6 +119,15 @@ pub fn secrecy_of_arguments(command: &str, arguments: &[String]) -> Vec<Secrecy>
 
 pub fn is_script(command: &str) -> bool {
     command.starts_with("eval") || command.starts_with("fcall")
+}
+
+/// Redis names a script by the SHA-1 of its text.
+fn script(command: &str, first: &[u8]) -> Option<u64> {
+    match command {
+        "eval" => Some(hash(sha1_smol::Sha1::from(first).digest().to_string().as_bytes())),
+        "evalsha" => Some(hash(&first.to_ascii_lowercase())),
+        _ => None,
+    }
 }
 
 /// Reads an option of `SET`.

@@ -217,6 +217,7 @@ impl Parsed {
         let (text, secrets) = self.template.filled(parameters);
         let parameter = |it: &Parameter| it.as_deref().unwrap_or(text::NULL).to_owned();
         Request {
+            script: None,
             number: 0,
             statement: self.statement.clone(),
             text,

@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use fencepost_search::Phase;
 use fencepost_search::table::PAUSE;
+use fencepost_try_logic::checkers::collision::{Collision, pairs};
 use fencepost_try_logic::log::Log;
 use fencepost_try_logic::plan::{Attempt, Faults, Moment, Plan, Series};
 use fencepost_try_logic::settings::Settings;
@@ -219,7 +220,12 @@ impl Runner for Workers<'_> {
     fn confirmed(&self, failed: &Arc<strategy::Judged>) {
         self.trials.program.first_failure.call_once(|| {
             let (_, level) = failed.findings.rank();
-            let causes = Answer::of(failed.clone(), self.settings()).causes.join(" ");
+            let (log, settings) = (&failed.log, self.settings());
+            let first = pairs(log).first().map(|it| Collision::of_pair(*it, settings, log));
+            let causes = match first.is_some_and(|it| it.may_need_no_fault) {
+                true => "A copy ran several jobs at once.".to_owned(),
+                false => Answer::of(failed.clone(), settings).causes.join(" "),
+            };
             let causes = Secrets::of(&failed.log).hidden(&causes);
             // `fencepost-test` knows this line by its first word.
             self.announce(&format!("failed ({level}): {causes} The report follows."));

@@ -238,15 +238,15 @@ pub fn may_have_unseen_lock(jobs: &[&Exchange], log: &Log) -> bool {
 /// Returns the roles without the writes to Redis that only look like a lock.
 pub fn lock_roles(log: &Log) -> Roles {
     let mut roles = log.roles();
-    let takes = roles.by_shape.iter().filter(|(_, role)| **role == Role::Take);
+    let takes = roles.by_action.iter().filter(|(_, role)| **role == Role::Take);
     for shape in Vec::from_iter(takes.map(|(shape, _)| *shape)) {
         let all = || log.traffic.exchanges.iter().filter(|it| !it.request.statement.is_sql());
-        let Some(take) = all().find(|it| it.request.shape() == shape) else { continue };
+        let Some(take) = all().find(|it| it.request.action() == shape) else { continue };
         if !can_keep_apart(take, log) {
             let writes = all().filter(|it| {
-                it.request.shape() == shape || key(it) == key(take) && it.request.may_write()
+                it.request.action() == shape || key(it) == key(take) && it.request.may_write()
             });
-            roles.by_shape.extend(writes.map(|it| (it.request.shape(), Role::SideWrite)));
+            roles.by_action.extend(writes.map(|it| (it.request.action(), Role::SideWrite)));
         }
     }
     roles
@@ -260,8 +260,8 @@ fn key(exchange: &Exchange) -> Option<&str> {
 /// request names it. Nor can a member that a broker adds to a set for each worker or message.
 fn can_keep_apart(take: &Exchange, log: &Log) -> bool {
     let (request, exchanges) = (&take.request, &log.traffic.exchanges);
-    let shape = request.shape();
-    let mut alike = exchanges.iter().enumerate().filter(|(_, it)| it.request.shape() == shape);
+    let shape = request.action();
+    let mut alike = exchanges.iter().enumerate().filter(|(_, it)| it.request.action() == shape);
     let name = request.statement.name.to_lowercase();
     let adds_member = ["sadd", "zadd", "hset", "hmset", "lpush", "rpush"].contains(&&*name);
     alike.any(|(place, one)| {

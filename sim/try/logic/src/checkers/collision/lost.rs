@@ -183,9 +183,21 @@ impl<'l> Case<'l> {
             (Objection::UnseenLock, has_unseen_lock || is_claim(blamed.update)),
             (Objection::ConditionalTake, is_conditional),
             (Objection::NoLeaseEnded, has_lasted),
-            (Objection::LockStayed, has_lasted && !has_outage),
+            (Objection::LockStayed, has_lasted && !has_outage && self.late_release().is_none()),
             (Objection::Renewed, self.late_renewal().is_some()),
         ])
+    }
+
+    /// Finds the release of an earlier hold that has arrived within the first holder's, and has freed it.
+    fn late_release(&self) -> Option<&'l Exchange> {
+        let [(_, held), (_, taken)] = self.holders()?;
+        self.log.traffic.exchanges.iter().take_while(|it| it.sent + AT_ONCE < held.from).find(
+            |it| {
+                (held.from..=taken.from).contains(&done(it))
+                    && it.has_written()
+                    && asked(it, Role::Release, &self.roles).as_ref() == Some(&held.name)
+            },
+        )
     }
 
     /// Finds a renewal of the first holder's copy that has succeeded after its rival's grant.
@@ -209,12 +221,11 @@ impl<'l> Case<'l> {
         // A round keeps a late request in its socket, so the log has it as sent afterwards.
         let kept_since =
             late.filter_map(|it| it.began_at.zip(it.fault.length)).find(|(began, length)| {
-                (*began + *length..*began + *length + AT_ONCE).contains(&update.committed())
+                let end = *began + *length..*began + *length + AT_ONCE;
+                end.contains(&update.commit.sent) || end.contains(&update.committed())
             });
         let sent = kept_since.map_or(update.commit.sent, |(began, _)| began);
-        sent + AT_ONCE < at
-            && at < update.committed()
-            && update.committed() <= sent + EVERYDAY + AT_ONCE
+        sent + AT_ONCE < at && at < update.committed() && at <= sent + EVERYDAY + AT_ONCE
     }
 
     fn last_take(&self, update: Update<'l>) -> Option<&'l Exchange> {
@@ -308,7 +319,16 @@ impl<'l> Case<'l> {
                 .count()
         };
         let is_of_job = rival.lock.is_some() || 2 * count(ask) >= count(update.write);
-        (is_of_job && !may_have_lock).then(|| Blame {
+        // A job that reads before it asks would get the blame for the refusal of the job before it.
+        let gets_it_later = self.job(update).into_iter().any(|it| {
+            let is_same =
+                it.server == ask.server && asked(it, Role::Take, &self.roles) == name(ask);
+            is_same
+                && it.is_granted()
+                && update.read.sent < it.sent
+                && done(it) <= update.write.sent
+        });
+        (is_of_job && !may_have_lock && !gets_it_later).then(|| Blame {
             cause: mistake::FAILED_ACQUIRE,
             update,
             shown: vec![ask],
@@ -464,7 +484,10 @@ impl<'l> Case<'l> {
         let late_token =
             self.job(holder).into_iter().filter(is_after_read).find(|it| writes_token(it));
         let lost = Blame {
-            shown: late_token.into_iter().chain(self.late_renewal()).collect(),
+            shown: [late_token, self.late_renewal(), self.late_release()]
+                .into_iter()
+                .flatten()
+                .collect(),
             ..plain(mistake::LOCK_LOST, holder)
         };
         let short = is_short.then(|| plain(mistake::SHORT_LEASE, holder));

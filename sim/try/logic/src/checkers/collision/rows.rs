@@ -87,11 +87,13 @@ pub struct Hit {
 }
 
 pub fn last_fault(log: &Log) -> Option<Hit> {
-    let of_round = log.rounds.played.last().zip(log.plan.rounds()).map(|(it, rounds)| Hit {
-        row: rounds.list[it.entry].row,
-        copy: it.copy,
-        began: it.began,
-    });
+    let of_round = log
+        .rounds
+        .played
+        .last()
+        .zip(log.plan.rounds())
+        .filter(|(it, rounds)| rounds.list[it.entry].has_fault())
+        .map(|(it, rounds)| Hit { row: rounds.list[it.entry].row, copy: it.copy, began: it.began });
     of_round.or(log.made.last().map(|it| Hit {
         row: it.attempt.row,
         copy: log.steps[it.step].copy,
@@ -240,11 +242,16 @@ pub fn short_write(write: &Exchange, access: &Access, column: Option<&str>) -> S
     match assigned {
         _ if write.request.text.len() <= LONG => write.request.text.clone(),
         Some((column, value)) if write.request.statement.is_sql() => {
+            // The filter has only equations, and a token is often compared with `<`.
+            let text = &write.request.text;
+            let condition = text.to_ascii_uppercase().rfind(" WHERE ").map(|it| &text[it..]);
             format!(
                 "UPDATE {} SET {column} = {}{}",
                 access.place,
                 value.as_deref().map_or("…", |it| write.request.secrecy_of(column).shown(it)),
-                filter(access)
+                condition
+                    .filter(|it| it.contains(['<', '>']))
+                    .map_or_else(|| filter(access), str::to_owned)
             )
         }
         // The first parameter of a script is its text.

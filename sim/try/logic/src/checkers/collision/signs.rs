@@ -37,7 +37,7 @@ pub enum Objection {
     ConditionalTake,
     /// The server shows that the lease did not end between the two grants.
     NoLeaseEnded,
-    /// The same, and no fault has hit a server.
+    /// The same, no fault has hit a server, and no late release has freed the lock.
     LockStayed,
     /// The holder's copy has renewed the lock after its rival's grant.
     Renewed,

@@ -439,8 +439,8 @@ impl<'l> Left<'l> {
                 "left its transaction open, and so kept its lock",
             ));
         }
-        let has_known_release = roles.by_shape.values().any(|it| *it == Role::Release);
-        // `by_shape` has only writes, so it lacks the SQL that releases the lock of a session.
+        let has_known_release = roles.by_action.values().any(|it| *it == Role::Release);
+        // `by_action` has only writes, so it lacks the SQL that releases the lock of a session.
         let may_have_unlisted_release = self.take.request.statement.is_sql();
         let is_left_to_expire = self.has_lease() && self.renewal.is_none();
         let is_release_expected =

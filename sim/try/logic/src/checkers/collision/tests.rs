@@ -28,6 +28,12 @@ fn a_mistake_follows_from_where_the_reads_and_writes_lie() {
             Mistake::ReadBeforeLock,
             "Copy 2 read before",
         ),
+        (
+            "1 LOCK 7 / 2 SELECT pg_try_advisory_lock(7) -> f / 1 READ 200 / 2 READ 200 / 1 WRITE 199
+            1 UNLOCK 7 / 2 SELECT pg_try_advisory_lock(7) -> t / 2 WRITE 199",
+            Mistake::ReadBeforeLock,
+            "Copy 2 read before",
+        ),
         (EARLY_RELEASE, Mistake::ReleaseBeforeCommit, "Copy 1 released its lock before its COMMIT"),
         (
             "1 LOCK 7 / 1 READ 200 / wait / 2 LOCK 7 / 2 READ 200 / 2 WRITE 199 / 1 WRITE 199",

@@ -409,6 +409,12 @@ impl Faults {
                 turn.waits.copies.extend((effect != Effect::Late).then_some(copy));
                 awaits_rival
             }
+            Effect::Cut if round.order == Order::RivalReads && round.row.act == Act::Cut => {
+                // TCP would repeat the request seconds after the cut, when the rival has long written.
+                // A request that waits in its socket stands for a repetition just after the cut.
+                turn.waits.requests.extend(self.hit.unsent);
+                awaits_rival
+            }
             Effect::Cut => awaits_rival || round.size <= EVERYDAY,
             Effect::SlowDisk | Effect::LateAndCrash | Effect::SplitVote => true,
             Effect::Sigterm => {

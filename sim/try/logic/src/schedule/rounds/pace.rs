@@ -45,18 +45,15 @@ pub fn next_request(round: &Round, played: &Played, marks: &[SimTime], turn: &Tu
     next.max(now + turn.fleet(round).period.min(LEAST_STUCK))
 }
 
-/// Whether the last job of the probe has written to something that the victim has named, and has
-/// not got to its work. A refused request may so give the victim's lock a new expiry.
+/// Whether a job of the probe has written to something that the victim has named, and has not got
+/// to its work. A refused request may so give the victim's lock a new expiry.
 fn renews_by_asking(played: &Played, turn: &Turn<'_>) -> bool {
     let jobs = &turn.jobs().all;
-    let is_of_probe = |it: &&Job| it.work.is_none() && Some(it.began) >= played.healed;
-    let Some((victim, last)) = played.job.zip(jobs[played.first_job..].iter().rfind(is_of_probe))
-    else {
-        return false;
-    };
-    let own = last.exchanges.iter().map(|it| &turn.view.traffic.exchanges[*it]);
-    let mut written = own.filter(|it| it.has_written()).flat_map(|it| it.request.data());
-    written.any(|it| jobs[victim].names.contains_key(&it.name))
+    let Some(victim) = played.job else { return false };
+    let is_in_vain = |it: &&Job| it.is_over && it.work.is_none() && Some(it.began) >= played.healed;
+    let own = jobs[played.first_job..].iter().filter(is_in_vain).flat_map(|it| &it.exchanges);
+    let writes = own.map(|it| &turn.view.traffic.exchanges[*it]).filter(|it| it.has_written());
+    writes.flat_map(|it| it.request.data()).any(|it| jobs[victim].names.contains_key(&it.name))
 }
 
 /// Stops the copies that keep asking in vain.

@@ -31,9 +31,6 @@ const RECENT_JOBS: usize = 2;
 /// Without it, a worker that rests for long could miss the end of the lease, and seem stuck.
 /// A much larger one only makes a stuck run longer.
 const EXTRA_TURNS: u32 = 3;
-/// After so many turns, the workers that have not passed go one at a time. Virtual time has no
-/// jitter, so two of them could refuse each other for ever.
-const FREE_TURNS: u32 = 3;
 
 pub struct Probe {
     /// The copies that have not worked yet.
@@ -153,7 +150,7 @@ impl Probe {
             // The load gets the refusals of the round first.
             return turn.now > self.began && turn.is_past(healed) && !self.ask(round, played, turn);
         }
-        self.arrange_workers(round, played, healed, turn);
+        self.arrange_workers(round, played, turn);
         false
     }
 
@@ -170,17 +167,9 @@ impl Probe {
         });
     }
 
-    /// Holds workers back, so that those which have not passed go together or one at a time.
+    /// Holds workers back, so that those which have not passed go together after a crash.
     /// The other ones wait for them.
-    fn arrange_workers(
-        &mut self,
-        round: &Round,
-        played: &Played,
-        healed_at: SimTime,
-        turn: &mut Turn<'_>,
-    ) {
-        let fleet = turn.fleet(round);
-        let kind = turn.kind(round);
+    fn arrange_workers(&mut self, round: &Round, played: &Played, turn: &mut Turn<'_>) {
         if self.is_abreast && !self.has_begun {
             let ready = turn
                 .at_start(round)
@@ -189,14 +178,6 @@ impl Probe {
                 .count();
             self.has_begun = ready == self.pending.len()
                 || turn.hold_workers(round, &self.pending, Duration::MAX) < ready;
-        }
-        let is_late = turn.now > healed_at + FREE_TURNS * (fleet.period + kind.length);
-        // Two jobs that wait for the lease of a crashed copy stay abreast until it has ended.
-        let awaits_lease = self.is_abreast && self.pending.len() == played.probed.len();
-        let may_refuse_each_other = is_late && !fleet.is_scheduled && !awaits_lease;
-        // With a server down, the votes of one instant can end in a tie from the first turn on.
-        if may_refuse_each_other || round.keeps_server_down() {
-            turn.one_at_a_time(round, &self.pending);
         }
         // A lock need not be fair, so a worker that has had its turn waits a little for the others.
         let served = Vec::from_iter(
@@ -249,10 +230,11 @@ impl Probe {
             |copy: &usize| !turn.listens(*copy) && turn.view.processes[*copy] != Process::Ended;
         let awaits_load = !later.is_empty() && waited < turn.fleet(round).period + LONGEST_WAIT;
         let may_join = self.pending.iter().any(is_starting) || awaits_load;
-        let last_job_began_at = self
-            .pending
-            .iter()
-            .filter_map(|copy| turn.jobs().open_job(*copy))
+        let last_job_began_at = turn
+            .fleet(round)
+            .copies
+            .clone()
+            .filter_map(|copy| turn.jobs().open_job(copy))
             .map(|job| job.began)
             .max();
         // One job after the other needs fewer requests, since none is refused.

@@ -155,6 +155,9 @@ impl<'t> Turn<'t> {
         let may_work = |it: &Expected| it.kind == Some(round.kind) || came_too_late(it);
         let is_victim = |it: &Expected| items.contains(&&it.item) && may_work(it);
         let is_rival = |victim: &Expected, rival: &Expected| {
+            if round.is_last_piece && round.rival > 0 {
+                return came_too_late(rival) && !victim.reads.is_disjoint(&rival.names);
+            }
             victim.meets(round.kind, rival) == Some(wanted)
                 && (rival.kind.is_some() || may_work(rival))
         };
@@ -222,9 +225,14 @@ impl<'t> Turn<'t> {
 
     pub fn send(&mut self, command: Command) {
         debug!(at = %self.now, ?command, "the proxy passes a request on");
-        let is_fresh =
-            |it: usize| self.view.proxy.is_none_or(|all| all.requests[it].call.is_none());
-        if !matches!(command, Command::Forward(place) if is_fresh(place)) {
+        let request = match command {
+            Command::Forward(place) => self.view.proxy.map(|it| &it.requests[place]),
+            _ => None,
+        };
+        let is_new = |it: &LoadRequest| {
+            !self.plan.workload.has_unique_orders || self.record.used_orders.insert(it.fingerprint)
+        };
+        if !request.filter(|it| it.call.is_none()).is_some_and(is_new) {
             self.record.resent_calls.push(self.view.traffic.calls.len() + self.commands.calls());
         }
         self.commands.push(command);
@@ -287,7 +295,8 @@ impl<'t> Turn<'t> {
     fn fresh(&self, copy: usize, played: &Played, most: usize) -> Vec<Slot> {
         let kind = self.plan.list[played.entry].kind;
         let on_item = self.coming(copy).take(most).filter(|(_, it)| is_on_item(it, played, kind));
-        on_item.map(|(slot, _)| slot).collect()
+        let unused = on_item.filter(|(_, it)| !self.record.used_orders.contains(&it.fingerprint));
+        unused.map(|(slot, _)| slot).collect()
     }
 
     /// Returns the fresh requests that a probe can still give a copy.

@@ -165,8 +165,15 @@ impl<'t> Turn<'t> {
             let is_alike = |pieces| item.is_some() && kind.count_of(item) <= pieces;
             kind.sold_out.contains(item) || pieces.is_some_and(|it| is_alike(it) && done >= it)
         };
+        // After the last request for this item, those for another one may take further pieces.
+        let do_others_go_on = || {
+            let has_work = |other: &Item| other != item && self.work_left(round.kind, other) > 0;
+            round.rival > 0 && kind.sold_out.iter().any(has_work)
+        };
         match round.is_last_piece {
-            true => left == 1 && (item.is_none() || kind.sold_out.contains(item)),
+            true => {
+                left == 1 && (item.is_none() || kind.sold_out.contains(item)) && !do_others_go_on()
+            }
             false => left > 0 || !kind.is_finite && !may_be_sold_out(),
         }
     }

@@ -9,7 +9,6 @@
 use std::time::Duration;
 
 use super::turn::{Next, Pair, Turn};
-use crate::log::AT_ONCE;
 use crate::plan::{Item, JobKind, Role, Round};
 use crate::schedule::view::Unsent;
 
@@ -89,20 +88,6 @@ impl<'t> Turn<'t> {
         if !fleet.is_service {
             self.hold_workers(round, &Vec::from_iter(fleet.copies.clone()), Duration::MAX);
         }
-    }
-
-    /// Holds these workers back while another one of them is at work, or has waited for longer.
-    pub fn one_at_a_time(&mut self, round: &Round, copies: &[usize]) {
-        let length = self.kind(round).length + AT_ONCE;
-        let mut waiting = Vec::from_iter(self.at_start(round).iter().map(|it| it.unsent.copy));
-        waiting.retain(|it| copies.contains(it));
-        let is_at_work = |copy: &usize| {
-            let job = self.jobs().open_job(*copy).filter(|_| !waiting.contains(copy));
-            job.is_some_and(|it| self.now <= it.last + if it.locks > 0 { length } else { AT_ONCE })
-        };
-        let first_may_go = !waiting.is_empty() && !copies.iter().any(is_at_work);
-        let held = if first_may_go { &waiting[1..] } else { &waiting[..] };
-        self.hold_workers(round, held, length.min(self.plan.longest_stop));
     }
 
     /// Lets one worker after the other take the last few pieces, so that exactly one is left at

@@ -10,7 +10,7 @@ use fencepost_world::judge::{Level, ViolationKind};
 
 use crate::checkers::collision::{is_uneven, pairs};
 use crate::checkers::{Probed, VERIFY, probed};
-use crate::log::Played;
+use crate::log::{Exchange, Job, Log, Played};
 use crate::plan::{Faults, Round, Rounds};
 use crate::settings::Settings;
 use crate::strategy::runner::{Judged, RunError, Runner, run_unless_stopped};
@@ -47,14 +47,44 @@ pub fn confirm(
     let reruns = Reruns { runner, failed, rounds };
     let Some(smallest) = reruns.smallest()? else { return Ok(Confirmed::OnlyByRepeats) };
     let has_held_long = smallest.log.rounds.longest_hold > rounds.longest_stop;
-    if let Some(own) = smallest.log.plan.rounds().filter(|_| is_stuck || has_held_long)
+    if let Some(own) = smallest.log.plan.rounds().filter(|_| is_stuck || has_held_long) {
+        let control = reruns.failing(Rounds { is_control: true, ..own.clone() })?;
+        if let Some(round) = control.as_ref().and_then(|it| locked_out_in(&it.log))
+            && let Some(run) = reruns.failing(Rounds {
+                list: vec![round.without_fault()],
+                most: None,
+                ..own.clone()
+            })?
+        {
+            return Ok(Confirmed::Failure(Box::new(run)));
+        }
         // A control that the user has broken off has ruled nothing out.
-        && (reruns.failing(Rounds { is_control: true, ..own.clone() })?.is_some()
-            || runner.is_stopped())
-    {
-        return Ok(if has_held_long { Confirmed::ByHolding } else { Confirmed::ByItself });
+        if control.is_some() || runner.is_stopped() {
+            return Ok(if has_held_long { Confirmed::ByHolding } else { Confirmed::ByItself });
+        }
     }
     Ok(Confirmed::Failure(Box::new(smallest)))
+}
+
+/// Returns the last round, if one copy of a service has worked in its probe, and a server has refused
+/// the same write to the other copy until the end. No end of a sale or a login looks like that.
+fn locked_out_in(log: &Log) -> Option<&Round> {
+    let (played, rounds) = log.rounds.played.last().zip(log.plan.rounds())?;
+    let (round, jobs) = (&rounds.list[played.entry], &log.rounds.jobs);
+    let kind = &rounds.workload.kinds[round.kind];
+    let (_, served) = jobs.all.iter().enumerate().find(|it| played.is_served_by(*it, kind))?;
+    let mut of_unserved = jobs.latest(*played.unserved(jobs, kind).first()?);
+    let (_, refused) =
+        of_unserved.find(|(_, it)| it.call.is_some() && played.may_be_on_item(it))?;
+    let writes = |job: &Job, test: fn(&Exchange) -> bool| {
+        let own = job.exchanges.iter().map(|it| &log.traffic.exchanges[*it]).filter(|it| test(it));
+        Vec::from_iter(
+            own.filter_map(|it| Some((it.request.action(), &it.request.accesses.first()?.place))),
+        )
+    };
+    let granted = writes(served, Exchange::has_written);
+    let refusals = writes(refused, Exchange::has_changed_nothing);
+    refusals.iter().any(|it| granted.contains(it)).then_some(round)
 }
 
 impl Reruns<'_> {

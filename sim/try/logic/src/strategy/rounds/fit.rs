@@ -105,3 +105,16 @@ pub fn is_regular(log: &Log, workload: &Workload) -> bool {
         2 * of_usual >= all - of_idle
     })
 }
+
+/// Warns of a request that writes shared data, if the load has no rival for it.
+pub fn unrivalled_job(log: &Log, workload: &Workload) -> Option<String> {
+    let writes_shared = |it: &JobStep| it.role == Role::Write && it.is_shared;
+    let is_unrivalled = |it: &JobKind| it.rivals.is_empty() && it.steps.iter().any(writes_shared);
+    let kind = workload.kinds.iter().position(is_unrivalled)?;
+    let call = read_jobs(log, workload).done(kind).find_map(|it| it.call)?;
+    Some(format!(
+        "No round has tried the races of `{}`, since no other copy worked on its data at about that time. \
+         Let the load send it more often.",
+        log.traffic.calls[call].name
+    ))
+}

@@ -24,6 +24,8 @@ use crate::settings::Servers;
 const FIRST_OF_LOOP: usize = 2;
 /// A job that waits has up to so many kinds of requests that a job without a rival lacks.
 const STEPS_OF_WAIT: usize = 3;
+/// A worker that draws its items misses a given one in so many laps with a chance below 2 %.
+const LAPS: u32 = 4;
 /// Clients of HTTP and of databases mostly give up within this time.
 pub const TIMEOUTS: Duration = Duration::from_secs(60);
 
@@ -186,7 +188,8 @@ impl<'l> List<'l> {
         let reach = self
             .workload
             .shortest_ttl
-            .map_or(TIMEOUTS, |it| Expiry::After(it).until_taken().clamp(TIMEOUTS, LONGEST_LEASE));
+            .map_or(TIMEOUTS, |it| Expiry::After(it).until_taken().clamp(TIMEOUTS, LONGEST_LEASE))
+            .max(self.time_to_same_item());
         let before = |steps: Vec<&JobStep>, size| self.at(row, size, Phase::BeforeSending, steps);
         let first_use =
             self.steps(|it| matches!(it.role, Role::Read | Role::Write)).into_iter().take(1);
@@ -220,6 +223,16 @@ impl<'l> List<'l> {
             }
             _ => Vec::new(),
         }
+    }
+
+    /// A refused worker goes on to other items. Returns the time within which it mostly comes back.
+    fn time_to_same_item(&self) -> Duration {
+        if self.kind.is_finite {
+            return Duration::ZERO;
+        }
+        let turn = self.workload.fleets[self.kind.fleet].period + self.kind.length;
+        let other_items = self.kind.done.len().saturating_sub(1) as u32;
+        turn.saturating_mul(LAPS * other_items).min(LONGEST_LEASE)
     }
 
     /// Returns the steps that matter and pass a test.
@@ -328,7 +341,20 @@ impl<'l> List<'l> {
             Some(abreast) if !has_lock => Some(abreast.clone()),
             _ => before_first(self.steps(commits_work)),
         };
-        take.into_iter().chain(main).map(|it| Round { is_last_piece: true, ..it }).collect()
+        // An order of two articles can lose its last piece to an order that begins with another one.
+        let is_service = self.workload.fleets[self.kind.fleet].is_service;
+        let other = self
+            .kind
+            .rivals
+            .iter()
+            .position(|it| it.has_other_item)
+            .filter(|it| is_service && *it > 0);
+        let rivals = [0].into_iter().chain(other);
+        let all = take.iter().chain(&main);
+        all.flat_map(|it| {
+            rivals.clone().map(|rival| Round { is_last_piece: true, rival, ..it.clone() })
+        })
+        .collect()
     }
 
     fn late_writes(&self, row: Row, size: Duration) -> Vec<Round> {
@@ -352,6 +378,9 @@ impl<'l> List<'l> {
         let mut all =
             [Phase::Sent, Phase::Coming].map(|phase| self.at(row, size, phase, steps())).concat();
         all.extend(self.at_waiter(row, size, &[Phase::Sent]));
+        if size > EVERYDAY {
+            all.push(Round { order: Order::RivalReads, ..self.in_middle(row, size) });
+        }
         all.extend(
             self.has_other_server()
                 .then(|| self.in_middle(Row { act: Act::CutFromServers, ..row }, size)),

@@ -16,7 +16,7 @@ use fencepost_protocols::Ttl;
 use super::kinds::{LONG_WAIT, kinds, steps, undisturbed, with_work};
 use super::turns;
 use crate::log::{Exchange, Job, Jobs, Log};
-use crate::plan::{Expected, Fleet, RivalKind, Role, Roles, Workload};
+use crate::plan::{Expected, Fleet, JobKind, RivalKind, Role, Roles, Workload};
 use crate::settings::Settings;
 
 /// A worker has shown its loop after so many jobs.
@@ -77,6 +77,10 @@ pub fn workload(settings: &Settings, log: &Log) -> Workload {
     for (job, expected) in jobs.all.iter().zip(expected).filter(|(job, _)| job.call.is_some()) {
         workload.requests[job.copy].push(expected);
     }
+    let mut orders = workload.requests.iter().flatten().filter(|it| it.kind.is_some());
+    let mut seen = BTreeSet::new();
+    workload.has_unique_orders = workload.kinds.iter().any(JobKind::repeats_items)
+        && orders.all(|it| seen.insert(it.fingerprint));
     workload
 }
 
@@ -161,7 +165,9 @@ fn item_names(
     shared: &BTreeSet<String>,
 ) -> BTreeMap<u64, usize> {
     let mut names = BTreeMap::<_, Vec<String>>::new();
+    let mut takes = BTreeSet::<u64>::new();
     for job in &jobs.all {
+        takes.extend(&job.takes);
         // A later request for the same place may differ by a version or a value.
         let mut places = BTreeSet::new();
         let mut shapes = BTreeSet::new();
@@ -184,8 +190,17 @@ fn item_names(
         let is_often_shared = 4 * common.len() >= all.len();
         is_often_shared && common.iter().any(|it| *it != common[0])
     };
+    // In a few long jobs, two workers may have had only one of their many locks in common.
+    let is_lock_of_item = |shape: &u64, all: &[String]| {
+        takes.contains(shape)
+            && all.iter().any(|it| shared.contains(it))
+            && BTreeSet::from_iter(all).len() > log.copies.len()
+    };
     // The map keeps the last entry of a shape. In reverse, that is the first name in the request.
-    let items = names.into_iter().rev().filter(|(_, all)| is_item(all));
+    let items = names
+        .into_iter()
+        .rev()
+        .filter(|((shape, _), all)| is_item(all) || is_lock_of_item(shape, all));
     items.map(|(shape_and_place, _)| shape_and_place).collect()
 }
 

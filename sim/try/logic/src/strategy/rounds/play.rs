@@ -21,7 +21,7 @@ use super::list::{Wanted, is_rare};
 use super::outages::time_to_rival;
 use super::{fit, measure};
 use crate::checkers::collision::Fencing;
-use crate::checkers::{Doubt, Probed, doubt, probed};
+use crate::checkers::{Doubt, Probed, doubt, probed, unreleased_lock};
 use crate::lease::LONGEST_LEASE;
 use crate::log::{End, Log, Missed, Played};
 use crate::plan::{Faults, Fleet, JobKind, Plan, Reading, Role, Round, Rounds, Workload};
@@ -55,6 +55,10 @@ pub struct Player<'r> {
     servers: Servers,
     /// The least [`time_to_rival`] so far, with the name of its outage.
     nearest_rival: Option<(Duration, &'static str)>,
+    /// The warning about the first lock that a job has left to its lease.
+    unreleased: Option<String>,
+    /// See [`fit::unrivalled_job`].
+    unrivalled: Option<String>,
     /// The results by the name of their fault.
     pub by_case: Vec<CaseResults>,
     pub runs: u64,
@@ -136,6 +140,7 @@ impl<'r> Player<'r> {
             log.traffic.exchanges.iter().filter(|it| workload.roles.of(&it.request) == Role::Take);
         let can_make_outages = servers.shards.all.len() == 1
             && takes.any(|it| servers.facts.servers.contains(&it.server));
+        let unrivalled = fit::unrivalled_job(log, &workload);
         rounds.workload = Arc::new(workload);
         Ok(Survey::Ready(Box::new(Self {
             runner,
@@ -145,6 +150,8 @@ impl<'r> Player<'r> {
             can_make_outages,
             servers,
             nearest_rival: None,
+            unreleased: None,
+            unrivalled,
             by_case: Vec::new(),
             runs: u64::from(extra_run.is_some()),
         })))
@@ -180,8 +187,15 @@ impl<'r> Player<'r> {
         self.can_make_outages && self.rounds.workload.fleets.iter().all(Fleet::can_follow_outage)
     }
 
+    pub fn warnings(&self) -> Vec<String> {
+        [self.near_miss(), self.unreleased.clone(), self.unrivalled.clone()]
+            .into_iter()
+            .flatten()
+            .collect()
+    }
+
     /// Says from what length of work an outage does harm, if only short work has kept the jobs apart.
-    pub fn warning(&self) -> Option<String> {
+    fn near_miss(&self) -> Option<String> {
         let (time, outage) = self.nearest_rival.filter(|(time, _)| !time.is_zero())?;
         Some(format!(
             "The lock was lost through {outage}, but the job was over before a rival got it. \
@@ -319,7 +333,7 @@ impl<'r> Player<'r> {
         let log = &run.log;
         let violations = &run.findings.verdict.violations;
         let mut done = BTreeSet::new();
-        for played in &log.rounds.played {
+        for (place, played) in log.rounds.played.iter().enumerate() {
             let round = &rounds.list[played.entry];
             let during = violations
                 .iter()
@@ -331,10 +345,16 @@ impl<'r> Player<'r> {
                 Probed::Stuck(..) => settings.accepts(ViolationKind::StuckLock),
                 Probed::Unknown => false,
             };
-            let counts = is_judged && played.has_met(round, &log.rounds.jobs, &rounds.workload);
+            // If items share their stock, earlier rounds change which job gets the last piece.
+            let may_miss_piece = round.is_last_piece && place > 0 && round.rival > 0;
+            let counts = is_judged
+                && !may_miss_piece
+                && played.has_met(round, &log.rounds.jobs, &rounds.workload);
             if counts && done.insert(played.entry) {
                 let time = time_to_rival(played, log, rounds).map(|it| (it, round.row.in_words));
                 self.nearest_rival = self.nearest_rival.into_iter().chain(time).min();
+                self.unreleased =
+                    self.unreleased.take().or_else(|| unreleased_lock(played, log, rounds));
                 // A report may show this run for its accepted violations.
                 let has_only_accepted = !accepted.is_empty() && !run.findings.has_failed;
                 let result = FaultResult {

@@ -138,8 +138,20 @@ fn a_key_that_is_loaded_after_a_miss_is_a_cache_and_no_lock() {
         let mut log = with(shop(""), |it| it.traffic = redis(&[&job[..]; 2].join(" / ")));
         log.traffic.exchanges.iter_mut().zip(0..).for_each(|(it, ms)| it.sent = at(ms));
         log.host.verify_keys = ["stock".to_owned()].into();
-        assert_eq!(log.roles().by_shape.values().any(|it| *it == Role::Take), is_lock, "{job}");
+        assert_eq!(log.roles().by_action.values().any(|it| *it == Role::Take), is_lock, "{job}");
     }
+}
+
+#[test]
+fn a_script_has_one_role_by_its_text_and_by_its_hash() {
+    // This is the SHA-1 of `abc`.
+    let take = "EVALSHA a9993e364706816aba3e25717850c26c9cd0d89d 1 lock";
+    let job = format!("{take} -> :1 / DECR stock -> :5 / DEL lock -> :1");
+    let mut log = with(shop(""), |it| it.traffic = redis(&[&job[..]; 2].join(" / ")));
+    log.host.verify_keys = ["stock".to_owned()].into();
+    let role = |text| log.roles().of(&redis(text).exchanges[0].request);
+    assert_eq!(role("EVAL abc 1 lock -> :1"), Role::Take);
+    assert_eq!(role("EVAL other 1 lock -> :1"), Role::Renewal);
 }
 
 #[test]

@@ -26,7 +26,11 @@ impl State {
             let load_hangs = turn.now > self.since + 2 * LONGEST_LEASE;
             return if load_hangs { Stage::Close } else { Stage::Finish };
         }
-        let awaits_item = turn.record.played.iter().any(|it| is_asked_in_vain(it, turn));
+        let awaited = turn.record.played.iter().rfind(|it| is_asked_in_vain(it, turn));
+        let awaits_item = awaited.is_some();
+        if let Some(&Played { entry, ended, .. }) = awaited {
+            self.rests.turn(&turn.plan.list[entry], ended, turn);
+        }
         let kinds = &turn.plan.workload.kinds;
         let mut endless = (0..kinds.len()).filter(|it| !kinds[*it].is_finite).peekable();
         let any_item = None;
@@ -66,11 +70,12 @@ impl State {
 }
 
 /// A worker may put a refused item back into its queue, and pass its probe with other ones.
-fn is_asked_in_vain(played: &Played, turn: &Turn<'_>) -> bool {
+pub(super) fn is_asked_in_vain(played: &Played, turn: &Turn<'_>) -> bool {
     let round = &turn.plan.list[played.entry];
     let Some(job) = played.still_refused(turn.jobs(), turn.kind(round)) else { return false };
     let may_still_expire = job.last < played.ended + LONGEST_LEASE;
-    // A worker asks again within one period. The extra time is a safety margin.
-    let may_ask_again = turn.now < job.last + QUIET + 2 * turn.fleet(round).period;
+    // A worker asks again within one period and a few of its `Rests`. The extra time is a safety margin.
+    let rests = job.last.saturating_since(played.ended + LEAST_STUCK) / 2;
+    let may_ask_again = turn.now < job.last + rests + QUIET + 2 * turn.fleet(round).period;
     may_still_expire && may_ask_again
 }

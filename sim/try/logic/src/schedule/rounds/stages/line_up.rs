@@ -12,6 +12,7 @@ use fencepost_product::Act;
 use fencepost_search::table::EVERYDAY;
 use tracing::debug;
 
+use super::ending::is_asked_in_vain;
 use super::{MOST_OTHER_JOBS, Stage, State};
 use crate::bounds::{LEAST_STUCK, SLOW_START};
 use crate::plan::{Prelude, Round};
@@ -28,6 +29,17 @@ impl State {
         if entries.is_empty() || is_enough || turn.view.is_half_full() || self.is_out_of_time(turn)
         {
             return Stage::Finish;
+        }
+        // The next round could free a lock that is stuck, as when it stops a watchdog.
+        if let Some(last) = turn.record.played.last() {
+            let refused = last.still_refused(turn.jobs(), turn.kind(&list[last.entry]));
+            if refused.is_some_and(|it| it.last > last.ended + LEAST_STUCK) {
+                return Stage::Finish;
+            }
+            if is_asked_in_vain(last, turn) {
+                self.since = turn.now;
+                return Stage::LineUp;
+            }
         }
         let first = &list[entries[0]];
         let fleet = turn.fleet(first);

@@ -24,6 +24,7 @@ use self::prelude::Pace;
 use super::current::Current;
 use super::fault::Faults;
 use super::outage::time_to_settle;
+use super::pace::Rests;
 use super::probe::Probe;
 use super::service::Kept;
 use super::turn::{Next, Turn, Waits};
@@ -82,6 +83,8 @@ struct State {
     /// When the master that has died in the last round has caught up.
     settled: SimTime,
     pace: Option<Pace>,
+    /// For the workers that are still refused after the last round.
+    rests: Rests,
 }
 
 impl<'p> InRounds<'p> {
@@ -100,6 +103,7 @@ impl<'p> InRounds<'p> {
             fed: SimTime::ZERO,
             settled: SimTime::ZERO,
             pace: None,
+            rests: Rests::default(),
         };
         Self {
             settings,
