@@ -85,8 +85,11 @@ WIDE = [
     Service(feature="bundle", flaw="rare-early-release"),
     Service(form="tasks", feature="deadline", flaw="timeout-frees-lock"),
     Service(feature="claimed-key"),
+    # The rare endpoint differs only after an error.
+    Service(lock="watchdog", feature="bundle", flaw="rare-no-finally"),
     # The load itself sends some orders twice. Their refusals show no stuck lock.
     Service(form="tasks", items="few", lock="watchdog", loser="waits", work=0, feature="recorded-key"),
+    Service(form="tasks", items="few", lock="watchdog", loser="refused", work=0, feature="recorded-key", customers=2),
     Service(form="tasks", lock="watchdog", loser="refused", work=0, feature="claimed-key", flaw="key-freed-after-error"),
 ]
 

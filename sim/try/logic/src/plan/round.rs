@@ -73,9 +73,12 @@ pub struct Round {
     pub hits_waiter: Option<usize>,
     #[serde(default, skip_serializing_if = "is_default")]
     pub is_last_piece: bool,
-    /// Whether the job of a service gets its fault alone, since the load has no rival for it.
+    /// Whether the job of a service gets its fault without a rival.
     #[serde(default, skip_serializing_if = "is_default")]
     pub is_alone: bool,
+    /// The place of such a job's endpoint among those of its kind. `None` for any.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub endpoint: Option<usize>,
     /// Whether a reset leaves the job its other connections to that server.
     #[serde(default, skip_serializing_if = "is_default")]
     pub spares_connections: bool,
@@ -157,6 +160,7 @@ impl Round {
             hits_waiter: None,
             is_last_piece: false,
             is_alone: false,
+            endpoint: None,
             spares_connections: false,
             then: Sum::default(),
             then_cut: Duration::ZERO,

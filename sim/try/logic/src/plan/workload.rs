@@ -74,6 +74,8 @@ pub struct JobKind {
     pub idle: Vec<Idle>,
     /// The jobs that can meet it. The first one is the most like it.
     pub rivals: Vec<RivalKind>,
+    /// See [`Expected::endpoint`]. The most frequent one comes first.
+    pub endpoints: Vec<String>,
     pub length: Duration,
 }
 
@@ -96,6 +98,8 @@ pub struct Idle {
 #[derive(Clone, Debug, Default)]
 pub struct Expected {
     pub fingerprint: u64,
+    /// Its method and its path, without the ids.
+    pub endpoint: String,
     /// `None` if it has written no data.
     pub kind: Option<usize>,
     pub item: Item,

@@ -140,8 +140,12 @@ impl<'t> Turn<'t> {
             return None;
         }
         if round.is_alone {
+            let is_at_endpoint = |it: &Expected| {
+                round.endpoint.is_none_or(|place| kind.endpoints.get(place) == Some(&it.endpoint))
+            };
             let (slot, request) = all
                 .iter()
+                .filter(|(_, it)| is_at_endpoint(it))
                 .find(|(_, it)| it.kind == Some(round.kind) && items.contains(&&it.item))?;
             return Some((Requests { victim: *slot, rival: *slot }, request.item.clone()));
         }

@@ -156,8 +156,20 @@ pub fn with_work(place: usize, jobs: &Jobs, log: &Log, workload: &Workload) -> J
     let is_followed_by_rest =
         end + 2 * (fleet.period + kind.length) + LONG_WAIT / 2 < log.span.closed;
     kind.is_finite = fleet.is_service || log.span.end == End::AllEnded || is_followed_by_rest;
-    add_idle_jobs(&mut kind, fleet, jobs, &last_work, end);
+    add_idle_jobs(&mut kind, fleet, jobs, &last_work, end, log);
     kind
+}
+
+/// Returns the fingerprints of the requests that have done their work, if an item has come twice
+/// among them and no request has. Otherwise it returns none.
+pub fn unique_orders(jobs: &Jobs, log: &Log) -> BTreeSet<u64> {
+    let worked = jobs.worked.iter().map(|it| &jobs.all[*it]);
+    let all = Vec::from_iter(
+        worked.filter_map(|it| Some((&log.traffic.calls[it.call?], (it.work?.kind, &it.item)))),
+    );
+    let orders = BTreeSet::from_iter(all.iter().map(|(call, _)| call.fingerprint));
+    let items = BTreeSet::from_iter(all.iter().map(|(_, item)| item));
+    if orders.len() == all.len() && items.len() < all.len() { orders } else { BTreeSet::new() }
 }
 
 /// Adds the jobs that have found nothing to do. `end` is the latest time in `last_work`.
@@ -167,13 +179,18 @@ fn add_idle_jobs(
     jobs: &Jobs,
     last_work: &BTreeMap<&Item, SimTime>,
     end: SimTime,
+    log: &Log,
 ) {
     let first_step = kind.steps.iter().find(|it| it.matters()).map(|it| it.id.shape);
     // A lock that the jobs release refuses nobody for good.
     // A key that stays says that the work is done.
     let may_refuse = !fleet.has_leader && kind.steps.iter().all(|it| it.role != Role::Release);
     let own = jobs.all.iter().filter(|it| fleet.copies.contains(&it.copy));
-    for job in own.filter(|it| it.is_over && it.work.is_none()) {
+    // An order that comes twice finds nothing to do although its item is in stock.
+    let filled = unique_orders(jobs, log);
+    let is_duplicate =
+        |job: &Job| job.call.is_some_and(|it| filled.contains(&log.traffic.calls[it].fingerprint));
+    for job in own.filter(|it| it.is_over && it.work.is_none() && !is_duplicate(it)) {
         let is_after_work = match last_work.get(&job.item) {
             Some(at) => job.last > *at,
             None => job.item.is_none() && kind.is_finite && job.began > end,

@@ -120,7 +120,9 @@ impl Wanted {
                 });
             }
             all.extend(if kind.rivals.is_empty() {
-                own.iter().filter_map(Round::alone).collect()
+                own.into_iter()
+                    .filter_map(|it| if it.is_alone { Some(it) } else { it.alone() })
+                    .collect()
             } else {
                 own
             });
@@ -401,6 +403,7 @@ impl<'l> List<'l> {
             Phase::Coming,
             self.steps(|it| self.is_lasting(it) && !it.is_of_shop),
         );
+        let of_endpoints = self.at_each_endpoint(&requests);
         // The lock of a session ends with its connection, while a slow holder still writes to
         // another server.
         let then = Sum { clock: Duration::ZERO, cut: Duration::ZERO, ..self.wanted.sum };
@@ -413,8 +416,21 @@ impl<'l> List<'l> {
             requests,
             answers,
             Vec::from_iter(of_lock),
+            of_endpoints,
         ]
         .concat()
+    }
+
+    /// Endpoints that send the same requests can still handle an error differently.
+    fn at_each_endpoint(&self, rounds: &[Round]) -> Vec<Round> {
+        let count = self.kind.endpoints.len();
+        let at = |place| {
+            rounds
+                .iter()
+                .filter_map(Round::alone)
+                .map(move |it| Round { endpoint: Some(place), ..it })
+        };
+        (0..count).filter(|_| count > 1).flat_map(at).collect()
     }
 
     /// A reset of all connections also breaks the requests with which the job handles its error.

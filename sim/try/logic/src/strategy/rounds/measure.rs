@@ -7,16 +7,17 @@
 //! It cannot separate jobs that overlap in one copy. So each copy of a service has to serve one
 //! request at a time in that run.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use fencepost_core::lean::Order as _;
-use fencepost_protocols::Ttl;
+use fencepost_protocols::{Statement, Ttl};
 
-use super::kinds::{LONG_WAIT, kinds, steps, undisturbed, with_work};
+use super::kinds::{LONG_WAIT, kinds, steps, undisturbed, unique_orders, with_work};
 use super::turns;
 use crate::log::{Exchange, Job, Jobs, Log};
-use crate::plan::{Expected, Fleet, JobKind, RivalKind, Role, Roles, Workload};
+use crate::plan::{Expected, Fleet, RivalKind, Role, Roles, Workload};
 use crate::settings::Settings;
 
 /// A worker has shown its loop after so many jobs.
@@ -24,6 +25,8 @@ pub const FEWEST_JOBS: usize = 3;
 /// A job meets so many kinds of rivals. It looks for them among so many jobs on each side of it.
 const MOST_RIVALS: usize = 4;
 const NEAR: usize = 32;
+/// A path can have the name of an item, so that each item looks like an endpoint.
+const MOST_ENDPOINTS: usize = 4;
 
 /// Returns the commands with their copies. A run that only serves the load needs no more than that.
 pub fn fleets(settings: &Settings) -> Workload {
@@ -66,6 +69,7 @@ pub fn workload(settings: &Settings, log: &Log) -> Workload {
     for place in 0..workload.kinds.len() {
         workload.kinds[place].steps = steps(&undisturbed(&jobs, place), log, &workload, &is_shared);
         workload.kinds[place].rivals = rivals(place, &jobs, &expected, &workload);
+        workload.kinds[place].endpoints = endpoints(place, &expected);
         workload.kinds[place] = with_work(place, &jobs, log, &workload);
     }
     workload.item_orders = vec![Vec::new(); settings.copies.len()];
@@ -77,10 +81,7 @@ pub fn workload(settings: &Settings, log: &Log) -> Workload {
     for (job, expected) in jobs.all.iter().zip(expected).filter(|(job, _)| job.call.is_some()) {
         workload.requests[job.copy].push(expected);
     }
-    let mut orders = workload.requests.iter().flatten().filter(|it| it.kind.is_some());
-    let mut seen = BTreeSet::new();
-    workload.has_unique_orders = workload.kinds.iter().any(JobKind::repeats_items)
-        && orders.all(|it| seen.insert(it.fingerprint));
+    workload.has_unique_orders = !unique_orders(&jobs, log).is_empty();
     workload
 }
 
@@ -208,7 +209,11 @@ fn expected(job: &Job, log: &Log, workload: &Workload, shared: &BTreeSet<String>
     let exchanges = job.exchanges.iter().map(|it| &log.traffic.exchanges[*it]);
     let reads =
         exchanges.filter(|it| workload.roles.of(&it.request) == Role::Read || it.locks_rows());
+    let target = job.call.and_then(|it| log.traffic.calls[it].name.split_once(' '));
     Expected {
+        endpoint: target
+            .map(|(method, path)| Statement::of_http(method, path).name)
+            .unwrap_or_default(),
         fingerprint: job.call.map_or(0, |it| log.traffic.calls[it].fingerprint),
         kind: job.work.map(|it| it.kind),
         item: job.item.clone(),
@@ -219,6 +224,16 @@ fn expected(job: &Job, log: &Log, workload: &Workload, shared: &BTreeSet<String>
             .filter(|name| shared.contains(name))
             .collect(),
     }
+}
+
+fn endpoints(kind: usize, expected: &[Expected]) -> Vec<String> {
+    let mut counts = BTreeMap::<_, usize>::new();
+    for request in expected.iter().filter(|it| it.kind == Some(kind)) {
+        *counts.entry(&request.endpoint).or_default() += 1;
+    }
+    let mut all = Vec::from_iter(counts);
+    all.order_by_key(|(_, count)| Reverse(*count));
+    all.into_iter().take(MOST_ENDPOINTS).map(|(name, _)| name.clone()).collect()
 }
 
 fn fleet(place: usize, jobs: &Jobs, log: &Log, workload: &Workload) -> Fleet {

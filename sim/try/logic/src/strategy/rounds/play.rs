@@ -406,7 +406,9 @@ impl<'r> Player<'r> {
         };
         let has_other_rival = round.rival > 0;
         // Such jobs have come only by chance, or never at the same time.
-        let is_extra = (has_other_rival || is_rare(round.kind, &rounds.workload)) && !has_met;
+        let is_extra =
+            (has_other_rival || round.endpoint.is_some() || is_rare(round.kind, &rounds.workload))
+                && !has_met;
         if !is_extra {
             self.add(
                 round,
@@ -418,6 +420,7 @@ impl<'r> Player<'r> {
         }
         let is_alike = |it: &Round| {
             (it.kind, it.rival, it.is_last_piece) == (round.kind, round.rival, round.is_last_piece)
+                && it.endpoint == round.endpoint
         };
         let lacks_jobs = is_extra || played.is_none();
         (0..rounds.list.len())

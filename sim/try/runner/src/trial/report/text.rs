@@ -225,7 +225,13 @@ pub fn headline(trial: &Trial) -> &'static str {
             "No data was lost, although the lock did not keep the copies apart."
         }
         Level::Overlaps => "The lock did not keep the copies apart. Nothing judged the data.",
-        Level::GetsStuck if trial.log().plan.rounds().is_some() => {
+        Level::GetsStuck
+            if trial
+                .log()
+                .plan
+                .rounds()
+                .is_some_and(|it| it.list.iter().any(|it| it.has_fault())) =>
+        {
             "The work did not go on after the fault."
         }
         Level::GetsStuck => "A copy did not get the lock in time.",

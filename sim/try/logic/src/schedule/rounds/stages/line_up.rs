@@ -88,7 +88,14 @@ impl State {
             let round = &turn.plan.list[*entry];
             let any_item = None;
             let has_work = !turn.kind(round).is_finite || turn.work_left(round.kind, &any_item) > 0;
-            has_work && known.insert((round.kind, round.rival, round.is_last_piece, round.is_alone))
+            has_work
+                && known.insert((
+                    round.kind,
+                    round.rival,
+                    round.is_last_piece,
+                    round.is_alone,
+                    round.endpoint,
+                ))
         };
         self.due.keys().copied().filter(may_be_next).collect()
     }
