@@ -19,13 +19,15 @@ use fencepost_world::judge::{Violation, ViolationKind};
 use super::findings::CheckerResult;
 use crate::bounds::work_goes_on_by;
 use crate::lease::LONGEST_LEASE;
-use crate::log::{Exchange, Job, Log, Played};
+use crate::log::{Exchange, Job, Log, Played, SERVER_ERROR};
 use crate::plan::{JobKind, Role, Rounds};
 use crate::settings::Settings;
 use crate::time::size_in_words;
 
 /// A worker has no input if so many of its latest jobs have only asked an empty queue.
 const EMPTY_POLLS: usize = 2;
+/// A probe sends more requests than this, unless the load has run out or they wait for long.
+const FEWEST_ERRORS: usize = 5;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Probed {
@@ -101,7 +103,9 @@ pub fn probed(settings: &Settings, log: &Log, rounds: &Rounds, played: &Played) 
         is_early && log.copies[copy].ended.is_none()
     };
     let is_by_probe = |it: &usize| {
-        lacks_late_request(*it) || log.rounds.has_refused_only_repeat(*it, played, &log.traffic)
+        lacks_late_request(*it)
+            || may_have_dead_connection(*it, played, log)
+            || log.rounds.has_refused_only_repeat(*it, played, &log.traffic)
     };
     if !unserved.is_empty() && unserved.iter().all(is_by_probe) {
         return Probed::Unknown;
@@ -112,6 +116,21 @@ pub fn probed(settings: &Settings, log: &Log, rounds: &Rounds, played: &Played) 
         }
         _ => stuck("no job did", played.ended),
     }
+}
+
+/// Each broken connection in a pool fails one request, however long ago it broke. So a few errors
+/// show nothing, unless a server has refused the last job.
+fn may_have_dead_connection(copy: usize, played: &Played, log: &Log) -> bool {
+    let own = log.rounds.jobs.latest(copy).map(|(_, job)| job);
+    let of_probe = Vec::from_iter(
+        own.filter(|it| Some(it.began) >= played.healed && it.began <= played.ended),
+    );
+    let Some(last) = of_probe.first() else { return false };
+    let answer = last.call.and_then(|it| log.traffic.calls[it].answer);
+    let mut requests = last.exchanges.iter().map(|it| &log.traffic.exchanges[*it]);
+    of_probe.len() < FEWEST_ERRORS
+        && answer.is_some_and(|(status, _)| status >= SERVER_ERROR)
+        && !requests.any(|it| it.reply.is_some() && !it.is_granted())
 }
 
 /// Returns the end of a wait that was too long, although the copies have passed the probe or ended.

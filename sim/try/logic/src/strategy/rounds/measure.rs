@@ -168,7 +168,7 @@ fn item_names(
     let mut names = BTreeMap::<_, Vec<String>>::new();
     let mut takes = BTreeSet::<u64>::new();
     for job in &jobs.all {
-        takes.extend(&job.takes);
+        takes.extend(job.takes.iter().filter(|_| job.call.is_none()));
         // A later request for the same place may differ by a version or a value.
         let mut places = BTreeSet::new();
         let mut shapes = BTreeSet::new();
