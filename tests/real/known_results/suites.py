@@ -114,8 +114,9 @@ def of_programs():
         report = json.loads(output or "{}")
         level = report.get("level")
         result = {0: "passes", 1: level, 2: "refused", 4: level, 130: f"stopped, {level}"}.get(code, f"exit code {code}")
-        found = result, (report.get("collision") or {}).get("mistake")
-        said = " ".join([*errors.split(), *report.get("warnings", [])])
+        collision = report.get("collision") or {}
+        found = result, collision.get("mistake")
+        said = " ".join([*errors.split(), *report.get("warnings", []), collision.get("fix") or ""])
         is_right = found == (program["result"], program.get("mistake")) and program.get("says", "") in said
         return [] if is_right else [f"{found}: {errors}{report.get('doubts', '')}"]
 

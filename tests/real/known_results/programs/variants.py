@@ -13,7 +13,7 @@ ENTER = "EVAL|if (redis.call('get',KEYS[1]) or ARGV[1]) ~= ARGV[1] then return 0
 ENTER += f" redis.call('set',KEYS[1],ARGV[1],'px',30000) return 1|1|lock|{os.urandom(4).hex()}"
 
 
-def redis(line):
+def redis(line, port=port):
     with socket.create_connection(("127.0.0.1", port)) as link:
         words = line.split("|")
         link.sendall((f"*{len(words)}\r\n" + "".join(f"${len(w)}\r\n{w}\r\n" for w in words)).encode())
@@ -170,6 +170,28 @@ def token_on_write():  # An old write can land between the rival's read and its 
     script = "if tonumber(redis.call('get','mark') or 0) > tonumber(ARGV[1]) then return 0 end"
     script += " redis.call('mset','mark',ARGV[1],KEYS[1],ARGV[2]) return redis.call('incr',KEYS[2])"
     is_sold = redis(f"EVAL|{script}|2|left|sold|{token}|{left - 1}") != "0"
+    redis("DEL|lock")
+    return 200 if is_sold else 409
+
+
+def token_of_redis():  # The store is a second Redis, which refuses a token that it has seen.
+    if not redis("SET|lock|1|NX|PX|10000"):
+        return 429
+    script = "if tonumber(redis.call('get',KEYS[1]) or 0) >= tonumber(ARGV[1]) then return 0 end"
+    script += " redis.call('set',KEYS[1],ARGV[1]) return redis.call('incr',KEYS[2])"
+    is_sold = redis(f"EVAL|{script}|2|mark|sold|{redis('INCR|fence')}", port=7000) != "0"
+    redis("DEL|lock")
+    return 200 if is_sold else 409
+
+
+def equal_token():  # That store accepts a token again, so the first two holders of a counter can both write.
+    if not redis("SET|lock|1|NX|PX|10000"):
+        return 429
+    token = redis("INCR|fence")
+    check = "EVAL|if tonumber(redis.call('get',KEYS[1]) or 0) > tonumber(ARGV[1]) then return false end"
+    left = redis(f"{check} redis.call('set',KEYS[1],ARGV[1]) return redis.call('get',KEYS[2]) or 200|2|mark|left|{token}", port=7000)
+    sale = f"{check} redis.call('set',KEYS[2],ARGV[2] - 1) return redis.call('incr',KEYS[3])|3|mark|left|sold|{token}|{left}"
+    is_sold = left and redis(sale, port=7000)
     redis("DEL|lock")
     return 200 if is_sold else 409
 

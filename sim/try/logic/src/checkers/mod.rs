@@ -8,10 +8,12 @@
 //! coverage   why the run could not have shown a failure
 //! evidence   what a pass rests on            collision  the two requests that have lost data
 //! upgrades   orders over a WebSocket         unreleased a lock that a job has left to its lease
+//! counter    a token that the servers have given out twice
 //! named      named faults that say little    warnings   what else the user should know
 //! ```
 
 pub mod collision;
+mod counter;
 mod coverage;
 mod deaths;
 mod evidence;
@@ -27,6 +29,7 @@ mod warnings;
 use fencepost_core::lean::Order as _;
 use fencepost_world::judge::judge;
 
+pub use self::counter::{has_rival_got_less, repeated_number};
 pub use self::coverage::{has_nothing_to_judge, is_data_judged, long_computation};
 pub use self::findings::{Doubt, Evidence, Findings, Inconclusive, Patience, doubt};
 pub use self::named::SOLD_OUT;

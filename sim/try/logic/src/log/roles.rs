@@ -24,7 +24,7 @@ const PLAIN_SETS: [&str; 4] = ["set", "setex", "psetex", "mset"];
 
 #[derive(Clone, Copy)]
 struct Write<'l> {
-    shape: u64,
+    action: u64,
     exchange: &'l Exchange,
 }
 
@@ -42,35 +42,36 @@ impl Log {
         };
         let writes = self.traffic.exchanges.iter().filter(is_write);
         let writes =
-            Vec::from_iter(writes.map(|it| Write { shape: it.request.action(), exchange: it }));
-        let shapes = |test: &dyn Fn(&Exchange) -> bool| {
-            BTreeSet::from_iter(writes.iter().filter(|it| test(it.exchange)).map(|it| it.shape))
+            Vec::from_iter(writes.map(|it| Write { action: it.request.action(), exchange: it }));
+        let actions = |test: &dyn Fn(&Exchange) -> bool| {
+            BTreeSet::from_iter(writes.iter().filter(|it| test(it.exchange)).map(|it| it.action))
         };
-        let effective = shapes(&Exchange::has_written);
-        let verified = shapes(&|it| self.is_verified(it));
+        let effective = actions(&Exchange::has_written);
+        let verified = actions(&|it| self.is_verified(it));
         let mut roles = self.lock_roles(&writes, &verified);
         // An order that is first `new` and then `paid` looks undone too.
         let all_look_like_locks = effective.iter().all(|it| roles.contains_key(it));
         if all_look_like_locks {
-            roles.retain(|shape, _| !verified.contains(shape));
+            roles.retain(|action, _| !verified.contains(action));
         }
         let is_work_known =
             verified.iter().any(|it| effective.contains(it) && !roles.contains_key(it));
         // A stored function may write any table.
-        let unnamed = shapes(&|it| it.request.accesses.is_empty());
+        let unnamed = actions(&|it| it.request.accesses.is_empty());
         let refused =
-            shapes(&|it| it.request.statement.is_sql() && it.done.is_some() && !it.has_written());
-        let is_no_work =
-            |shape: &&u64| is_work_known && !verified.contains(shape) && !unnamed.contains(shape);
-        for shape in writes.iter().map(|it| &it.shape).filter(is_no_work) {
-            let is_claim = refused.contains(shape) && effective.contains(shape);
-            roles.entry(*shape).or_insert(if is_claim { Role::Take } else { Role::SideWrite });
+            actions(&|it| it.request.statement.is_sql() && it.done.is_some() && !it.has_written());
+        let is_no_work = |action: &&u64| {
+            is_work_known && !verified.contains(action) && !unnamed.contains(action)
+        };
+        for action in writes.iter().map(|it| &it.action).filter(is_no_work) {
+            let is_claim = refused.contains(action) && effective.contains(action);
+            roles.entry(*action).or_insert(if is_claim { Role::Take } else { Role::SideWrite });
         }
         let mut by_place = BTreeMap::new();
-        for Write { shape, exchange: write } in
-            writes.iter().filter(|it| effective.contains(&it.shape))
+        for Write { action, exchange: write } in
+            writes.iter().filter(|it| effective.contains(&it.action))
         {
-            let role = match *roles.entry(*shape).or_insert(Role::Write) {
+            let role = match *roles.entry(*action).or_insert(Role::Write) {
                 Role::Take | Role::Release => Role::Renewal,
                 other => other,
             };
@@ -81,14 +82,14 @@ impl Log {
         Roles { by_action: roles, by_place }
     }
 
-    /// Returns the shapes that seem to take, renew or release a lock, each with its first role.
+    /// Returns the actions that seem to take, renew or release a lock, each with its first role.
     fn lock_roles(&self, writes: &[Write<'_>], verified: &BTreeSet<u64>) -> BTreeMap<u64, Role> {
         let mut roles = BTreeMap::new();
         for sequence in
             sequences(writes).into_iter().filter(|it| self.can_be_refused(it[0].exchange))
         {
-            for (shape, role) in undone(&sequence, verified) {
-                roles.entry(shape).or_insert(role);
+            for (action, role) in undone(&sequence, verified) {
+                roles.entry(action).or_insert(role);
             }
         }
         roles
@@ -131,7 +132,7 @@ fn written(write: &Exchange) -> Option<&Access> {
 
 fn sequences<'l>(writes: &[Write<'l>]) -> Vec<Sequence<'l>> {
     let mut all = BTreeMap::<_, Sequence<'_>>::new();
-    for &Write { shape, exchange: write } in writes.iter().filter(|it| it.exchange.has_written()) {
+    for &Write { action, exchange: write } in writes.iter().filter(|it| it.exchange.has_written()) {
         let Some(access) = written(write) else { continue };
         let is_update =
             write.request.statement.is_sql() && !access.is_insert && !access.columns.is_empty();
@@ -144,7 +145,7 @@ fn sequences<'l>(writes: &[Write<'l>]) -> Vec<Sequence<'l>> {
         for column in columns {
             all.entry((write.copy, &write.server, &access.place, column))
                 .or_default()
-                .push(Write { shape, exchange: write });
+                .push(Write { action, exchange: write });
         }
     }
     // A later sequence may begin with the release of a lock that its copy never had.
@@ -153,24 +154,24 @@ fn sequences<'l>(writes: &[Write<'l>]) -> Vec<Sequence<'l>> {
     all
 }
 
-/// Returns the role of each shape in a sequence whose first write is undone again and again, or
+/// Returns the role of each action in a sequence whose first write is undone again and again, or
 /// expires.
 fn undone(sequence: &Sequence<'_>, verified: &BTreeSet<u64>) -> Vec<(u64, Role)> {
-    let Write { shape: take, exchange: first } = sequence[0];
-    let others = BTreeSet::from_iter(sequence.iter().map(|it| it.shape).filter(|it| *it != take));
-    let role = |shape: u64| {
+    let Write { action: take, exchange: first } = sequence[0];
+    let others = BTreeSet::from_iter(sequence.iter().map(|it| it.action).filter(|it| *it != take));
+    let role = |action: u64| {
         let own =
-            Vec::from_iter(sequence.iter().filter(|it| it.shape == shape).map(|it| it.exchange));
-        let takes = sequence.iter().filter(|it| it.shape == take).count();
-        let turns = sequence.split(|it| it.shape == take).filter_map(|it| it.last());
-        let ended = turns.clone().filter(|it| it.shape == shape).count();
+            Vec::from_iter(sequence.iter().filter(|it| it.action == action).map(|it| it.exchange));
+        let takes = sequence.iter().filter(|it| it.action == take).count();
+        let turns = sequence.split(|it| it.action == take).filter_map(|it| it.last());
+        let ended = turns.clone().filter(|it| it.action == action).count();
         let ends_most_turns = 2 * ended > turns.count();
         // A leader renews many times after one take. The factor 2 is a rough bound.
         // With a much larger one, such a renewal would pass for a release.
         let is_last_of_turn = ends_most_turns && own.len() <= 2 * takes;
         // `--verify` may ask the service, and name no table.
         let may_be_verified =
-            verified.contains(&shape) || verified.is_empty() && first.request.statement.is_sql();
+            verified.contains(&action) || verified.is_empty() && first.request.statement.is_sql();
         if is_last_of_turn && can_undo(first, &own, may_be_verified) {
             Role::Release
         } else {
@@ -187,7 +188,7 @@ fn undone(sequence: &Sequence<'_>, verified: &BTreeSet<u64>) -> Vec<(u64, Role)>
     roles
 }
 
-/// Whether the `later` writes, which have one shape, look like the release of `take`.
+/// Whether the `later` writes, which have one action, look like the release of `take`.
 /// A debit and a credit also follow each other on one column.
 /// But they are what `--verify` reads, and their values differ.
 fn can_undo(take: &Exchange, later: &[&Exchange], is_verified: bool) -> bool {

@@ -203,7 +203,7 @@ impl Attempt {
                 } else {
                     format!(" ({})", detail.replace("{size}", &time))
                 };
-                format!("Copy {copy} met {in_words}{detail} {place}")
+                format!("Copy {copy} met {}{detail} {place}", outage_in_words(&self.row))
             }
             Act::Pause if self.pairs.is_some() => format!(
                 "Each copy waited before `{}`, to send it at the same time as another copy",
@@ -258,5 +258,17 @@ impl Attempt {
         } else {
             format!("{first}. Then {}.", more.join(", and "))
         }
+    }
+}
+
+/// The words of these two cases fit one server. On RedLock, the number decides the result.
+fn outage_in_words(row: &Row) -> &'static str {
+    let is = |case: Row| case.name == row.name;
+    match row.target {
+        Target::Quorum if is(table::KILLED) => "a crash of most servers",
+        Target::AllServers if is(table::KILLED) => "a crash of all servers",
+        Target::Quorum if is(table::POWER_LOSS) => "a power loss of most servers",
+        Target::AllServers if is(table::POWER_LOSS) => "a power loss of all servers",
+        _ => row.in_words,
     }
 }

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use fencepost_product::{Act, Group, Row, Target, Then};
-use fencepost_search::table::{KILLED, NO_ANSWER, PAUSE, SERVER_DOWN, SIGTERM};
+use fencepost_search::table::{NO_ANSWER, PAUSE, SERVER_DOWN, SIGTERM};
 use fencepost_search::{Phase, Sum};
 use serde::{Deserialize, Serialize};
 
@@ -174,6 +174,11 @@ impl Round {
         self.row.act == act && !self.keeps_server_down() && !self.is_outage()
     }
 
+    /// Whether the job and an order of another item want the same last piece.
+    pub const fn is_for_shared_piece(&self) -> bool {
+        self.is_last_piece && self.rival > 0
+    }
+
     pub fn is_outage(&self) -> bool {
         is_outage(&self.row)
     }
@@ -281,17 +286,7 @@ impl Round {
 
     fn outage_in_words(&self, copy: usize, waited: Duration, place: &str) -> String {
         let name = self.row.in_words;
-        let mut attempt = self.attempt("");
-        match self.row.target {
-            Target::Quorum if self.row.name == KILLED.name => {
-                attempt.row.in_words = "a crash of most servers"
-            }
-            Target::AllServers if self.row.name == KILLED.name => {
-                attempt.row.in_words = "a crash of all servers"
-            }
-            _ => {}
-        }
-        let at_step = attempt.sentence(copy, self.size, place, false);
+        let at_step = self.attempt("").sentence(copy, self.size, place, false);
         let (outage, place) = match self.prelude {
             Prelude::None | Prelude::Lag => (at_step, "there"),
             Prelude::MinorityDown => (

@@ -194,11 +194,14 @@ fn a_delay_of_more_than_a_second_is_no_everyday_fault() {
 fn a_sentence_says_what_has_happened_to_which_copy_and_where() {
     let order = "after `GET /stock` and before `POST /order`";
     let at = |row, text| Attempt::new(row, Some(ms(300)), &moment(text));
+    let most_killed =
+        fencepost_product::Row { target: fencepost_product::Target::Quorum, ..KILLED };
     let late = Sum { late: ms(50), ..Sum::default() };
     for (attempt, expected) in [
         (at_order(&PAUSE), format!("Copy 1 stopped for 4 s {order}.")),
         (at_order(&HOLDER_KILLED), format!("Copy 1 crashed {order}.")),
         (at_order(&KILLED), format!("Copy 1 met a crashed server (down for 4 s) {order}.")),
+        (at_order(&most_killed), format!("Copy 1 met a crash of most servers (down for 4 s) {order}.")),
         (at_order(&LATE_WRITE), "`POST /order` of copy 1 was late by 4 s.".to_owned()),
         (
             at(&CUT, "0 1 acquired / 0 1 sent UPDATE"),

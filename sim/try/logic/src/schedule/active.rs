@@ -29,7 +29,7 @@ use super::releases::Race;
 use super::view::{Activity, Commands, Transit, View};
 use crate::bounds::{Bounds, RECOVERY};
 use crate::log::{AttemptRecord, Behind, LONGEST_LAG};
-use crate::plan::{Arrival, Baseline, Until};
+use crate::plan::{Arrival, Baseline, Until, is_outage};
 use crate::step::Step;
 use crate::time::OPEN;
 
@@ -313,10 +313,14 @@ impl Active {
         let pause = (attempt.moment.delay + self.record.size).saturating_sub(INSTANT);
         let not_before =
             if has_just_begun && attempt.row.act == Act::Pause { pause } else { Duration::ZERO };
+        // A store accepts a repeated token only until it sees the next one.
+        let is_fenced = self.baseline.uses_shop && !self.baseline.has_unfenced_order;
+        let may_repeat_token = attempt.row.then.contains(&Then::ClientPauses)
+            || is_outage(&attempt.row) && (is_fenced || turn.view.lock.has_tokens);
         for placed in self.place(step, turn).at_write(not_before) {
             let since = now + placed.begins;
             let fault = self.faults.add(placed, attempt, now, turn.commands);
-            if attempt.row.then.contains(&Then::ClientPauses) && attempt.slow.late.is_zero() {
+            if may_repeat_token && attempt.slow.late.is_zero() {
                 self.paused_holder =
                     fault.map(|pause| PausedHolder { pause, since, resumes: None });
             }

@@ -7,6 +7,7 @@
 
 use std::time::Duration;
 
+use fencepost_core::lean::Order as _;
 use fencepost_product::{Act, Need, Row, Sizes, Target, Then};
 use fencepost_protocols::Purpose;
 use fencepost_search::table::{
@@ -94,6 +95,35 @@ pub fn to_free_master(row: &Row, limits: &Limits, baseline: &Baseline) -> Option
     let release = moments_of(baseline, row).filter(|it| fits && it.is_release).last()?;
     let attempt = Attempt::new(row, sizes(row, limits, baseline)[0], release);
     Some(Attempt { new_rival: Some(Arrival::AtFreeMaster), ..attempt })
+}
+
+/// Returns the quick outages again, with a holder that waits before its write as it does in a round.
+/// Short work would be over before a rival gets the lost lock.
+pub fn with_wait(planned: &[Attempt], most: Duration, baseline: &Baseline) -> Vec<Attempt> {
+    // The wait alone must not end the lease.
+    let spare = baseline.facts.lease.map(|it| it.saturating_sub(baseline.hold) / 2);
+    let pause = spare.unwrap_or(most).min(most);
+    let is_quick = |it: &Attempt| {
+        it.row.act == Act::Failover || it.size.is_some_and(|size| size < baseline.hold + pause)
+    };
+    let outages = planned.iter().filter(|it| {
+        it.hits_servers() && it.moment.is_central() && it.slow == Sum::default() && is_quick(it)
+    });
+    let slow = Sum { pause, ..Sum::default() };
+    let mut all = Vec::new();
+    for outage in outages.filter(|_| !pause.is_zero()) {
+        // An outage at the grant can end the job, if it asks the same server for more.
+        let write = moments_of(baseline, &outage.row).find(|it| it.is_before_write());
+        for moment in [&outage.moment].into_iter().chain(write) {
+            let attempt = Attempt { slow, moment: moment.clone(), ..outage.clone() };
+            if !all.contains(&attempt) {
+                all.push(attempt);
+            }
+        }
+    }
+    // A failure without a second crash is easier to read.
+    all.order_by_key(|it| it.new_rival.is_some());
+    all
 }
 
 /// Returns an outage again, with a rival that starts anew.

@@ -51,7 +51,7 @@ pub fn play_rounds(
 ) -> Result<AfterRounds, RunError> {
     let log = &first.log;
     let rows = [limits.rows(&log.lock.facts), outages_by_name(cases, &log.lock.facts)].concat();
-    let longest_stop = limits.sizes.pause.map_or(EVERYDAY, |it| it.min(EVERYDAY));
+    let longest_stop = longest_stop(limits);
     let by_name = Wanted {
         rows: table::ONLY_BY_NAME
             .into_iter()
@@ -125,6 +125,11 @@ pub fn play_rounds(
         after.runs += 1;
     }
     Ok(after)
+}
+
+/// Returns for how long a job may wait at its step.
+pub fn longest_stop(limits: &Limits) -> Duration {
+    limits.sizes.pause.map_or(EVERYDAY, |it| it.min(EVERYDAY))
 }
 
 /// Returns the outages among these cases that no limits bring in.

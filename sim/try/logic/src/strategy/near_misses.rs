@@ -75,17 +75,22 @@ pub fn stalled(records: &[AttemptRecord]) -> impl Iterator<Item = Attempt> {
 }
 
 /// Returns the outages that gave only overlaps, each moved to the first hold.
+/// Those in `waiting` stand in for them if no overlap shows, as in a program that prints no lines.
 ///
 /// A server that loses the counter of the tokens gives the first token out again.
 /// Only then do two holders have the same one.
-pub fn in_first_hold(results: &[FaultResult], baseline: &Baseline) -> Vec<Attempt> {
-    let has_only_overlaps = results.iter().map(FaultResult::level).max() == Some(Level::Overlaps);
-    if !has_only_overlaps || baseline.has_unfenced_order || baseline.facts.has_sessions {
+pub fn in_first_hold(
+    results: &[FaultResult],
+    waiting: &[Attempt],
+    baseline: &Baseline,
+) -> Vec<Attempt> {
+    let has_worse = results.iter().any(|it| it.level() > Level::Overlaps);
+    if has_worse || baseline.has_unfenced_order || baseline.facts.has_sessions {
         return Vec::new();
     }
     let overlaps = results.iter().filter(|it| it.level() == Level::Overlaps).map(|it| &it.attempt);
     let mut all: Vec<Attempt> = Vec::new();
-    for attempt in overlaps.filter(|it| it.hits_servers()) {
+    for attempt in overlaps.filter(|it| it.hits_servers()).chain(waiting) {
         // The holder has its token after the last answer of its server.
         let moments = moments_of(baseline, &attempt.row).filter(|it| {
             it.kind.state == State::Holding && !it.kind.is_renewal && it.kind.phase == Phase::Coming

@@ -56,6 +56,8 @@ pub struct Search<'s> {
     pub limits: Limits,
     /// The rows that the user has named, and that no limits bring in.
     pub by_name: Vec<Row>,
+    /// See [`cases::with_wait`].
+    pub wait_in_outage: Duration,
     /// See [`Runs::is_whole`].
     pub is_whole: bool,
     /// The results of each margin and case. It is empty until the search has tried faults.
@@ -85,6 +87,7 @@ impl<'s> Search<'s> {
             baseline,
             limits,
             by_name: Vec::new(),
+            wait_in_outage: Duration::ZERO,
             is_whole,
             by_case: Vec::new(),
             left: Vec::new(),
@@ -198,6 +201,7 @@ impl<'s> Search<'s> {
             baseline: &self.baseline,
             limits: &self.limits,
             is_whole: self.is_whole,
+            wait_in_outage: self.wait_in_outage,
             progress: &self.progress,
         }
     }

@@ -9,6 +9,7 @@
 //! It cannot find a failure that needs two of them together. `search` tries the sums of faults.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use fencepost_product::Row;
 use fencepost_search::Limits;
@@ -29,12 +30,14 @@ pub struct Shared<'s> {
     pub baseline: &'s Arc<Baseline>,
     pub limits: &'s Limits,
     pub is_whole: bool,
+    /// See [`cases::with_wait`].
+    pub wait_in_outage: Duration,
     pub progress: &'s Progress,
 }
 
 impl<'s> Shared<'s> {
     pub fn runs(self, runner: &'s dyn Runner, name: &'static str) -> Runs<'s> {
-        let Self { first, baseline, limits, is_whole, progress } = self;
+        let Self { first, baseline, limits, is_whole, progress, .. } = self;
         // A stall is a pause, and adds to another fault.
         let may_stall = limits.sizes.pause.is_none_or(|it| it >= STALL)
             && !limits.never.contains(ALL_LIMITS.name);
@@ -79,9 +82,12 @@ impl<'s> Shared<'s> {
         {
             runs.make(vec![attempt])?;
         }
-        runs.make(self.planned(rows))?;
+        let planned = self.planned(rows);
+        let waiting = cases::with_wait(&planned, self.wait_in_outage, self.baseline);
+        runs.make(planned)?;
+        runs.make(waiting.clone())?;
         // Only one attempt of a run meets its first hold.
-        for attempt in near_misses::in_first_hold(&runs.case.results, runs.baseline) {
+        for attempt in near_misses::in_first_hold(&runs.case.results, &waiting, runs.baseline) {
             if !runs.case.results.iter().any(FaultResult::has_lost_data) {
                 let lost = runs.alone(attempt)?.filter(FaultResult::has_lost_data);
                 runs.case.results.extend(lost);

@@ -16,7 +16,7 @@ use fencepost_search::{Facts, Limits, Sum};
 use fencepost_world::judge::Level;
 
 use super::answer::Answer;
-use super::gate::{outages_by_name, play_rounds};
+use super::gate::{longest_stop, outages_by_name, play_rounds};
 use super::results::{CaseResults, FaultResult, worst};
 use super::rounds::Wanted;
 use super::runner::{self, Judged, RunError, Runner};
@@ -115,6 +115,10 @@ pub fn verdict(
     let mut search =
         Search::new(runner, first, after.left.clone().unwrap_or_else(|| limits.clone()), is_whole);
     search.by_name = outages_by_name(cases, &search.baseline.facts);
+    // `--assume` has such waits among its sums.
+    if !cases.is_empty() && after.wait_in_outage.is_none() {
+        search.wait_in_outage = longest_stop(&limits);
+    }
     let needs_cuts = then.named().contains(&Named::Partition) && !after.is_complete;
     let has_rows = || {
         needs_cuts
@@ -161,7 +165,9 @@ pub fn verdict(
     };
     let then = &then.with(Faults::InHolds(named.iter().copied().filter(is_left).collect()));
     let mut answer = conclude(&search, first, scope, then)?;
-    if let Some((extent, wait)) = answer.extent.as_mut().zip(after.wait_in_outage) {
+    let outages = search.within().filter(|it| !cases.is_empty() && it.attempt.hits_servers());
+    let waited = outages.map(|it| it.attempt.slow.pause).filter(|it| !it.is_zero()).max();
+    if let Some((extent, wait)) = answer.extent.as_mut().zip(after.wait_in_outage.or(waited)) {
         *extent += &format!(
             "; in an outage, a job waited at its step for at most {}",
             size_in_words(wait)

@@ -239,12 +239,12 @@ pub fn may_have_unseen_lock(jobs: &[&Exchange], log: &Log) -> bool {
 pub fn lock_roles(log: &Log) -> Roles {
     let mut roles = log.roles();
     let takes = roles.by_action.iter().filter(|(_, role)| **role == Role::Take);
-    for shape in Vec::from_iter(takes.map(|(shape, _)| *shape)) {
+    for action in Vec::from_iter(takes.map(|(action, _)| *action)) {
         let all = || log.traffic.exchanges.iter().filter(|it| !it.request.statement.is_sql());
-        let Some(take) = all().find(|it| it.request.action() == shape) else { continue };
+        let Some(take) = all().find(|it| it.request.action() == action) else { continue };
         if !can_keep_apart(take, log) {
             let writes = all().filter(|it| {
-                it.request.action() == shape || key(it) == key(take) && it.request.may_write()
+                it.request.action() == action || key(it) == key(take) && it.request.may_write()
             });
             roles.by_action.extend(writes.map(|it| (it.request.action(), Role::SideWrite)));
         }
@@ -260,8 +260,8 @@ fn key(exchange: &Exchange) -> Option<&str> {
 /// request names it. Nor can a member that a broker adds to a set for each worker or message.
 fn can_keep_apart(take: &Exchange, log: &Log) -> bool {
     let (request, exchanges) = (&take.request, &log.traffic.exchanges);
-    let shape = request.action();
-    let mut alike = exchanges.iter().enumerate().filter(|(_, it)| it.request.action() == shape);
+    let action = request.action();
+    let mut alike = exchanges.iter().enumerate().filter(|(_, it)| it.request.action() == action);
     let name = request.statement.name.to_lowercase();
     let adds_member = ["sadd", "zadd", "hset", "hmset", "lpush", "rpush"].contains(&&*name);
     alike.any(|(place, one)| {

@@ -172,20 +172,23 @@ impl<'l> Case<'l> {
             key_history(&held.name, [held.from, taken.from], log)
         });
         let has_lasted = key.is_some_and(|it| it.lease.is_some() && !it.has_expired);
-        let has_outage = log
-            .run
-            .faults
-            .iter()
-            .any(|it| it.began_at.is_some() && hits_servers(it, self.settings));
         objections(&[
             (Objection::MixedJobs, blamed.is_mixed),
             (Objection::UnknownHolder, self.parties.iter().any(|it| it.is_lock_unsure)),
             (Objection::UnseenLock, has_unseen_lock || is_claim(blamed.update)),
             (Objection::ConditionalTake, is_conditional),
             (Objection::NoLeaseEnded, has_lasted),
-            (Objection::LockStayed, has_lasted && !has_outage && self.late_release().is_none()),
+            (
+                Objection::LockStayed,
+                has_lasted && !self.has_outage() && self.late_release().is_none(),
+            ),
             (Objection::Renewed, self.late_renewal().is_some()),
         ])
+    }
+
+    fn has_outage(&self) -> bool {
+        let mut faults = self.log.run.faults.iter();
+        faults.any(|it| it.began_at.is_some() && hits_servers(it, self.settings))
     }
 
     /// Finds the release of an earlier hold that has arrived within the first holder's, and has freed it.
@@ -483,12 +486,19 @@ impl<'l> Case<'l> {
             |it: &&Exchange| holder.read.sent < it.sent && it.sent < holder.write.sent;
         let late_token =
             self.job(holder).into_iter().filter(is_after_read).find(|it| writes_token(it));
+        // The shop accepts the reads and the orders of two holders only if their tokens are equal.
+        let shop = &log.observations.shop;
+        let is_fenced = holder.write.is_of_shop
+            && !shop.has_read_without_token
+            && !shop.has_order_without_token;
+        let is_repeated = is_fenced && late_token.is_none() && self.has_outage();
+        let cause = if is_repeated { mistake::REPEATED_TOKEN } else { mistake::LOCK_LOST };
         let lost = Blame {
             shown: [late_token, self.late_renewal(), self.late_release()]
                 .into_iter()
                 .flatten()
                 .collect(),
-            ..plain(mistake::LOCK_LOST, holder)
+            ..plain(cause, holder)
         };
         let short = is_short.then(|| plain(mistake::SHORT_LEASE, holder));
         [short, self.unchecked_token(holder), Some(lost)].into_iter().flatten().collect()

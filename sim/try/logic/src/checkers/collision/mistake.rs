@@ -111,6 +111,10 @@ pub const LOCK_LOST: Cause = cause(
     &[Grant, Grant, Write],
     &[UnknownHolder, LockStayed],
 );
+pub const REPEATED_TOKEN: Cause = Cause {
+    fix: "let the store issue the fencing token, since the lock's servers can give one out twice",
+    ..LOCK_LOST
+};
 pub const SHORT_LEASE: Cause = cause(
     Mistake::LockLost,
     "make the lease longer than the work and its delays, or renew it while the job runs",

@@ -245,8 +245,9 @@ pub fn short_write(write: &Exchange, access: &Access, column: Option<&str>) -> S
             // The filter has only equations, and a token is often compared with `<`.
             let text = &write.request.text;
             let condition = text.to_ascii_uppercase().rfind(" WHERE ").map(|it| &text[it..]);
+            let others = if access.columns.len() > 1 { ", …" } else { "" };
             format!(
-                "UPDATE {} SET {column} = {}{}",
+                "UPDATE {} SET {column} = {}{others}{}",
                 access.place,
                 value.as_deref().map_or("…", |it| write.request.secrecy_of(column).shown(it)),
                 condition

@@ -159,7 +159,7 @@ impl<'t> Turn<'t> {
         let may_work = |it: &Expected| it.kind == Some(round.kind) || came_too_late(it);
         let is_victim = |it: &Expected| items.contains(&&it.item) && may_work(it);
         let is_rival = |victim: &Expected, rival: &Expected| {
-            if round.is_last_piece && round.rival > 0 {
+            if round.is_for_shared_piece() {
                 return came_too_late(rival) && !victim.reads.is_disjoint(&rival.names);
             }
             victim.meets(round.kind, rival) == Some(wanted)

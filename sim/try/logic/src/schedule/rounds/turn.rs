@@ -168,7 +168,7 @@ impl<'t> Turn<'t> {
         // After the last request for this item, those for another one may take further pieces.
         let do_others_go_on = || {
             let has_work = |other: &Item| other != item && self.work_left(round.kind, other) > 0;
-            round.rival > 0 && kind.sold_out.iter().any(has_work)
+            round.is_for_shared_piece() && kind.sold_out.iter().any(has_work)
         };
         match round.is_last_piece {
             true => {

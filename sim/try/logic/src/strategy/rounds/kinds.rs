@@ -137,7 +137,14 @@ pub fn steps(
 }
 
 /// Adds how much work the jobs of a kind have done, and how they look once it has run out.
-pub fn with_work(place: usize, jobs: &Jobs, log: &Log, workload: &Workload) -> JobKind {
+/// `filled` has the [`unique_orders`].
+pub fn with_work(
+    place: usize,
+    jobs: &Jobs,
+    filled: &BTreeSet<u64>,
+    log: &Log,
+    workload: &Workload,
+) -> JobKind {
     let mut kind = workload.kinds[place].clone();
     let fleet = &workload.fleets[kind.fleet];
     let mut last_work = BTreeMap::new();
@@ -156,7 +163,7 @@ pub fn with_work(place: usize, jobs: &Jobs, log: &Log, workload: &Workload) -> J
     let is_followed_by_rest =
         end + 2 * (fleet.period + kind.length) + LONG_WAIT / 2 < log.span.closed;
     kind.is_finite = fleet.is_service || log.span.end == End::AllEnded || is_followed_by_rest;
-    add_idle_jobs(&mut kind, fleet, jobs, &last_work, end, log);
+    add_idle_jobs(&mut kind, fleet, jobs, &last_work, end, filled, log);
     kind
 }
 
@@ -179,6 +186,7 @@ fn add_idle_jobs(
     jobs: &Jobs,
     last_work: &BTreeMap<&Item, SimTime>,
     end: SimTime,
+    filled: &BTreeSet<u64>,
     log: &Log,
 ) {
     let first_step = kind.steps.iter().find(|it| it.matters()).map(|it| it.id.shape);
@@ -187,7 +195,6 @@ fn add_idle_jobs(
     let may_refuse = !fleet.has_leader && kind.steps.iter().all(|it| it.role != Role::Release);
     let own = jobs.all.iter().filter(|it| fleet.copies.contains(&it.copy));
     // An order that comes twice finds nothing to do although its item is in stock.
-    let filled = unique_orders(jobs, log);
     let is_duplicate =
         |job: &Job| job.call.is_some_and(|it| filled.contains(&log.traffic.calls[it].fingerprint));
     for job in own.filter(|it| it.is_over && it.work.is_none() && !is_duplicate(it)) {

@@ -66,11 +66,12 @@ pub fn workload(settings: &Settings, log: &Log) -> Workload {
     for place in 0..workload.fleets.len() {
         workload.fleets[place] = fleet(place, &jobs, log, &workload);
     }
+    let filled = unique_orders(&jobs, log);
     for place in 0..workload.kinds.len() {
         workload.kinds[place].steps = steps(&undisturbed(&jobs, place), log, &workload, &is_shared);
         workload.kinds[place].rivals = rivals(place, &jobs, &expected, &workload);
         workload.kinds[place].endpoints = endpoints(place, &expected);
-        workload.kinds[place] = with_work(place, &jobs, log, &workload);
+        workload.kinds[place] = with_work(place, &jobs, &filled, log, &workload);
     }
     workload.item_orders = vec![Vec::new(); settings.copies.len()];
     for job in &jobs.all {
@@ -81,7 +82,7 @@ pub fn workload(settings: &Settings, log: &Log) -> Workload {
     for (job, expected) in jobs.all.iter().zip(expected).filter(|(job, _)| job.call.is_some()) {
         workload.requests[job.copy].push(expected);
     }
-    workload.has_unique_orders = !unique_orders(&jobs, log).is_empty();
+    workload.has_unique_orders = !filled.is_empty();
     workload
 }
 

@@ -21,7 +21,9 @@ use super::list::{Wanted, is_rare};
 use super::outages::time_to_rival;
 use super::{fit, measure};
 use crate::checkers::collision::Fencing;
-use crate::checkers::{Doubt, Probed, doubt, probed, unreleased_lock};
+use crate::checkers::{
+    Doubt, Probed, doubt, has_rival_got_less, probed, repeated_number, unreleased_lock,
+};
 use crate::lease::LONGEST_LEASE;
 use crate::log::{End, Log, Missed, Played};
 use crate::plan::{Faults, Fleet, JobKind, Plan, Reading, Role, Round, Rounds, Workload};
@@ -41,6 +43,11 @@ pub enum Survey<'r> {
     Ready(Box<Player<'r>>),
 }
 
+/// Returns a warning about a round that has passed.
+type Warning = fn(&Played, &Log, &Rounds) -> Option<String>;
+
+const WARNINGS: [Warning; 2] = [unreleased_lock, repeated_number];
+
 pub struct Player<'r> {
     runner: &'r dyn Runner,
     plan: Plan,
@@ -55,8 +62,8 @@ pub struct Player<'r> {
     servers: Servers,
     /// The least [`time_to_rival`] so far, with the name of its outage.
     nearest_rival: Option<(Duration, &'static str)>,
-    /// The warning about the first lock that a job has left to its lease.
-    unreleased: Option<String>,
+    /// The first result of each of [`WARNINGS`].
+    warnings: [Option<String>; WARNINGS.len()],
     /// See [`fit::unrivalled_job`].
     unrivalled: Option<String>,
     /// The results by the name of their fault.
@@ -150,7 +157,7 @@ impl<'r> Player<'r> {
             can_make_outages,
             servers,
             nearest_rival: None,
-            unreleased: None,
+            warnings: Default::default(),
             unrivalled,
             by_case: Vec::new(),
             runs: u64::from(extra_run.is_some()),
@@ -188,8 +195,9 @@ impl<'r> Player<'r> {
     }
 
     pub fn warnings(&self) -> Vec<String> {
-        [self.near_miss(), self.unreleased.clone(), self.unrivalled.clone()]
+        [self.near_miss(), self.unrivalled.clone()]
             .into_iter()
+            .chain(self.warnings.clone())
             .flatten()
             .collect()
     }
@@ -345,16 +353,15 @@ impl<'r> Player<'r> {
                 Probed::Stuck(..) => settings.accepts(ViolationKind::StuckLock),
                 Probed::Unknown => false,
             };
-            // If items share their stock, earlier rounds change which job gets the last piece.
-            let may_miss_piece = round.is_last_piece && place > 0 && round.rival > 0;
             let counts = is_judged
-                && !may_miss_piece
+                && (place == 0 || !needs_fresh_data(played, log, rounds))
                 && played.has_met(round, &log.rounds.jobs, &rounds.workload);
             if counts && done.insert(played.entry) {
                 let time = time_to_rival(played, log, rounds).map(|it| (it, round.row.in_words));
                 self.nearest_rival = self.nearest_rival.into_iter().chain(time).min();
-                self.unreleased =
-                    self.unreleased.take().or_else(|| unreleased_lock(played, log, rounds));
+                for (first, find) in self.warnings.iter_mut().zip(WARNINGS) {
+                    *first = first.take().or_else(|| find(played, log, rounds));
+                }
                 // A report may show this run for its accepted violations.
                 let has_only_accepted = !accepted.is_empty() && !run.findings.has_failed;
                 let result = FaultResult {
@@ -476,6 +483,14 @@ impl<'r> Player<'r> {
             }),
         }
     }
+}
+
+/// Whether earlier rounds may have hidden the failure of this one. They change which job gets the
+/// last piece of a shared stock, and whether a counter that begins anew repeats the job's token.
+fn needs_fresh_data(played: &Played, log: &Log, rounds: &Rounds) -> bool {
+    let has_overlap = || time_to_rival(played, log, rounds) == Some(Duration::ZERO);
+    rounds.list[played.entry].is_for_shared_piece()
+        || has_overlap() && has_rival_got_less(played, log, rounds)
 }
 
 fn lacks_fresh_request(played: &Played, log: &Log) -> bool {

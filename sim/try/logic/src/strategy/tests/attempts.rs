@@ -269,6 +269,19 @@ fn a_case_comes_again_with_a_holder_that_is_as_slow_as_the_limits_allow() {
 }
 
 #[test]
+fn a_holder_waits_in_a_quick_outage_but_not_until_its_lease_ends() {
+    let waits = |spare: u64, most: u64| {
+        let baseline = with(on_redis(), |it| it.facts.lease = Some(it.hold + ms(spare)));
+        let planned = cases::attempts(&[KILLED], &limits(0, 0, 0), &baseline);
+        let all = cases::with_wait(&planned, ms(most), &baseline);
+        Vec::from_iter(all.iter().map(|it| (it.size, it.slow.pause)))
+    };
+    assert_eq!(waits(9_000, 1_000), [(Some(ms(100)), ms(1_000)); 4]);
+    assert_eq!(waits(600, 1_000), [(Some(ms(100)), ms(300)); 4]);
+    assert_eq!(waits(9_000, 0), []);
+}
+
+#[test]
 fn an_outage_that_gave_only_overlaps_is_repeated_at_all_moments_unless_a_token_protects_the_data() {
     let (overlap, loss) = (tried(KILLED, 100, &[TwoHolders]), tried(KILLED, 5_000, &[Oversell]));
     let fenced = Baseline { has_unfenced_order: false, ..on_redis() };
@@ -306,7 +319,7 @@ fn an_outage_with_a_near_miss_is_repeated_with_shorter_lengths_and_at_all_moment
 fn under_tokens_an_outage_that_gave_only_overlaps_is_moved_to_the_first_hold() {
     let hold = "T.0 C acquired token / T.0 C INCR / T.3 C POST /order / T.3 C released";
     let (fenced, overlap) = (measured(&four(hold)), || tried(KILLED, 100, &[TwoHolders]));
-    let all = near_misses::in_first_hold(&[overlap(), overlap()], &fenced);
+    let all = near_misses::in_first_hold(&[overlap(), overlap()], &[], &fenced);
     assert_eq!(
         listed(&all, |it| it.moment.grants == 0),
         ["0.1 answer INCR", "0.1 before POST /order"]
@@ -317,7 +330,7 @@ fn under_tokens_an_outage_that_gave_only_overlaps_is_moved_to_the_first_hold() {
         (vec![overlap(), tried(KILLED, 100, &[Oversell])], fenced.clone()),
         (vec![tried(PAUSE, 100, &[TwoHolders])], fenced.clone()),
     ] {
-        assert_eq!(near_misses::in_first_hold(&tried, &baseline), []);
+        assert_eq!(near_misses::in_first_hold(&tried, &[], &baseline), []);
     }
 }
 

@@ -1,0 +1,110 @@
+//! Finds a counter on the lock's servers that has given a number out twice.
+//!
+//! For example, each job sends the answer of `INCR fence` to its database. Redis restarts, and
+//! counts from 1 again. The counter of a test is small and catches up at once, so the probe passes.
+//! In production, the database would refuse each write for long.
+//!
+//! That is only a warning, since the traffic does not show what the store does with the number.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use fencepost_core::lean::Order as _;
+use fencepost_product::Need;
+
+use crate::log::{Exchange, Job, Log, Played};
+use crate::plan::Rounds;
+
+/// A job may send a small number by chance, as in `WHERE id = 1`.
+const FEWEST_RISES: usize = 2;
+
+/// The answer to a write, which the job has then sent to another server.
+#[derive(Clone, Copy)]
+struct Issued<'l> {
+    exchange: &'l Exchange,
+    number: u64,
+}
+
+/// Returns the warning about a counter that the outage of this round has set back.
+pub fn repeated_number(played: &Played, log: &Log, rounds: &Rounds) -> Option<String> {
+    let [earlier, later] = setback(played, log, rounds)?;
+    Some(format!(
+        "In an outage, `{}` returned {}, although its counter had already reached {}. \
+         The job sends that number to its store. If it is a fencing token, two jobs can have the same one, \
+         and the store refuses lower ones until the counter has caught up. Let the store issue the token.",
+        later.exchange.request.text, later.number, earlier.number
+    ))
+}
+
+/// Whether the rival got a lower number than the job. With a new counter, both would have had 1.
+pub fn has_rival_got_less(played: &Played, log: &Log, rounds: &Rounds) -> bool {
+    setback(played, log, rounds).is_some_and(|[earlier, later]| later.number < earlier.number)
+}
+
+fn setback<'l>(played: &Played, log: &'l Log, rounds: &Rounds) -> Option<[Issued<'l>; 2]> {
+    if !rounds.list[played.entry].is_outage() {
+        return None;
+    }
+    let facts = &log.lock.facts;
+    let of_job =
+        |job: &Job| Vec::from_iter(job.exchanges.iter().map(|it| &log.traffic.exchanges[*it]));
+    let jobs = Vec::from_iter(log.rounds.jobs.all.iter().map(of_job));
+    let time = Some(played.first_fault_at())..=Some(played.ended);
+    setbacks(&jobs, &facts.servers, facts.has(Need::IndependentServers))
+        .into_iter()
+        .find(|[_, later]| time.contains(&later.exchange.done))
+}
+
+/// Returns each number that is no larger than the last one of its counter, behind that one.
+fn setbacks<'l>(
+    jobs: &[Vec<&'l Exchange>],
+    servers: &[String],
+    are_independent: bool,
+) -> Vec<[Issued<'l>; 2]> {
+    let mut writers = BTreeMap::<&str, BTreeSet<u64>>::new();
+    for Exchange { request, .. } in jobs.iter().flatten().filter(|it| it.has_written()) {
+        for access in &request.accesses {
+            writers.entry(&access.place).or_default().insert(request.action());
+        }
+    }
+    let mut counters = BTreeMap::<_, Vec<Issued<'_>>>::new();
+    for issued in jobs.iter().flat_map(|job| issued_to(job, servers)) {
+        let Exchange { request, server, .. } = issued.exchange;
+        // With a second write, such as `EXPIRE` or `DECR`, the program sets the counter back itself.
+        if request.accesses.iter().any(|it| writers[it.place.as_str()].len() == 1) {
+            let names = Vec::from_iter(request.data().into_iter().map(|it| it.name));
+            counters.entry((names, are_independent.then_some(server))).or_default().push(issued);
+        }
+    }
+    let mut all = Vec::new();
+    for mut counter in counters.into_values() {
+        counter.order_by_key(|it| it.exchange.done);
+        let pairs = counter.windows(2).map(|it| [it[0], it[1]]);
+        let (rises, others): (Vec<_>, Vec<_>) =
+            pairs.partition(|[earlier, later]| earlier.number < later.number);
+        if rises.len() >= FEWEST_RISES.max(others.len()) {
+            all.extend(others);
+        }
+    }
+    all
+}
+
+fn issued_to<'l>(job: &[&'l Exchange], servers: &[String]) -> Vec<Issued<'l>> {
+    let is_of_lock = |it: &Exchange| servers.contains(&it.server);
+    let writes = job.iter().enumerate().filter(|(_, it)| is_of_lock(it) && it.has_written());
+    let all = writes.filter_map(|(place, &exchange)| {
+        // A script can return the token behind its other results.
+        let answer = exchange.reply.as_ref()?.rows.last()?.first()?;
+        let number = answer.parse().ok()?;
+        let is_sent_on = job[place..].iter().any(|it| !is_of_lock(it) && has_word(it, answer));
+        is_sent_on.then_some(Issued { exchange, number })
+    });
+    all.collect()
+}
+
+fn has_word(Exchange { request, .. }: &Exchange, word: &str) -> bool {
+    let texts = [&request.text].into_iter().chain(&request.secrets).chain(&request.parameters);
+    texts.flat_map(|it| it.split(|it: char| !it.is_alphanumeric())).any(|it| it == word)
+}
+
+#[cfg(test)]
+mod tests;
