@@ -1,6 +1,6 @@
 //! Virtual seconds for each real second: two copies of each example share a lock with a lease of 30 s, and the first
 //! holder stops for 45 s. The real time includes the start of the copies. A second table has `try --assume everyday` with a lease of
-//! 10 s. It uses one core.
+//! 10 s.
 //!
 //! ```text
 //! cargo bench -p fencepost --bench programs
