@@ -152,7 +152,7 @@ def secret_columns():
     copy = shlex.join(["printf", "%s\\n", read, "SELECT pg_sleep(1);", write]) + " | psql"
     report = answer(f"--with postgres --copies 2 --faults none {shlex.join([*hooks, '--', 'sh', '-c', copy])}", M="made-up")
     rows = [it["text"] for it in report["collision"]["rows"]]
-    assert "UPDATE users SET credits = 49" in rows and "made-up" not in json.dumps(report), report
+    assert "UPDATE users SET credits = 49, …" in rows and "made-up" not in json.dumps(report), report
 
 
 def replays(line):
