@@ -12,6 +12,7 @@ mod exports;
 mod first;
 mod first_look;
 mod found;
+mod frozen;
 mod guide_pause;
 mod guide_search;
 mod healed;

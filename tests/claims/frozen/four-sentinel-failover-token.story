@@ -1,0 +1,10 @@
+SET NX on Redis with Sentinel, seed 0
+
+ 10.004s  An operator starts a failover at sentinel-1.
+ 10.206s  redis-3 is promoted to master by sentinel-1.
+ 20.678s  buyer-3 gets the lock from the old master redis-1.
+ 20.682s  buyer-3 reads the stock: 993 left. The store gives it token 8.
+ 21.268s  The old master redis-1 becomes a replica of redis-3, so its own grants count no more.
+ 21.412s  buyer-2 gets the lock from the master redis-3, while buyer-3 still believes that it holds it.
+ 21.415s  buyer-2 reads the stock: 993 left. The store gives it token 9.
+ 22.382s  The store refuses the order of buyer-3, because its token 8 is lower than 9.
