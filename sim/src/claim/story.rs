@@ -1,9 +1,9 @@
 //! A run in the steps that the lab shows.
 
 use fencepost_models::note::Note;
+use fencepost_timeline::story::Story;
 
 use crate::judge::{Level, ViolationKind};
-use crate::report::html::drawing::Picture;
 use crate::scenario::{Outcome, Scenario};
 
 /// Returns the steps under a line with the title and the seed.
@@ -20,7 +20,7 @@ pub fn story(scenario: &Scenario, outcome: &Outcome, kind: Option<ViolationKind>
             .violations
             .retain(|it| it.kind == kind || Level::of([it.kind]) < Level::of([kind]));
     }
-    let mut steps = Picture::steps_to_result(&outcome, scenario.fencing());
+    let mut steps = Story::of(&outcome, scenario.fencing()).steps;
     if let Some(panic) = outcome.verdict.first(Scenario::PANIC)
         && let Some(mut last) = steps.pop()
     {

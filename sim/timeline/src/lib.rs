@@ -9,6 +9,7 @@ pub mod evidence;
 pub mod paint;
 pub mod roles;
 pub mod setting;
+pub mod story;
 pub mod testing;
 pub mod text;
 pub mod words;

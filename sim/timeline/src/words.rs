@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::time::Duration;
 
-use fencepost_faults::Action;
+use fencepost_faults::{Action, Fault, HOLDER, REQUESTER, REST};
 
 use crate::judge::ViolationKind;
 use crate::world::SimTime;
@@ -49,4 +49,52 @@ pub fn cut(text: &str, most: usize) -> String {
 /// Returns the target of a fault: `buyer-1`, `buyer-1 | redis`, `redis -> buyer-2`.
 pub fn target(action: &Action) -> String {
     action.target()
+}
+
+/// Describes a fault by its effect, such as `buyer-1 stops for 15 s`.
+pub fn clause(fault: &Fault) -> String {
+    let lasting = fault.length.map(|length| format!(" for {}", spaced(length))).unwrap_or_default();
+    let in_words = |node: &str| match node {
+        HOLDER => "the holder".to_owned(),
+        REQUESTER => "the client behind the event".to_owned(),
+        REST => "the other clients and servers".to_owned(),
+        node => node.to_owned(),
+    };
+    let action = fault.action.renamed(in_words);
+    let (one, other) = action.sides();
+    let other = if other.is_empty() { "all other nodes".to_owned() } else { list(other) };
+    action.clause(&list(one), &other, &lasting, spaced)
+}
+
+/// Formats a duration with a space before its unit: `15 s`, `1.5 s`, `200 ms`.
+pub fn spaced(duration: Duration) -> String {
+    let (nanos, second) = (duration.as_nanos(), 1_000_000_000);
+    let units = [(second, "s"), (1_000_000, "ms"), (1_000, "µs"), (1, "ns")];
+    let (size, unit) = units.into_iter().find(|(size, _)| nanos >= *size).unwrap_or(units[0]);
+    let rest = format!("{:03}", nanos % size * 1_000 / size);
+    let rest = rest.trim_end_matches('0');
+    let point = if rest.is_empty() { "" } else { "." };
+    format!("{}{point}{rest} {unit}", nanos / size)
+}
+
+/// Joins items: `one`, `one and two`, `one, two and three`. Clauses with a subject get a comma before `and`.
+pub fn list(items: &[String]) -> String {
+    let are_clauses = items.iter().any(|item| item.contains(' '));
+    let and = if are_clauses { ", and " } else { " and " };
+    match items {
+        [] => String::new(),
+        [one] => one.clone(),
+        [others @ .., last] => format!("{}{and}{last}", others.join(", ")),
+    }
+}
+
+/// Returns the text with a capital first letter, unless it begins with the name of a node.
+pub fn capitalised(text: &str) -> String {
+    let first_word = text.split(' ').next().unwrap_or_default();
+    if first_word.contains(|letter: char| !letter.is_alphabetic()) {
+        return text.to_owned();
+    }
+    let mut letters = text.chars();
+    let first = letters.next().map(|first| first.to_uppercase().to_string()).unwrap_or_default();
+    first + letters.as_str()
 }

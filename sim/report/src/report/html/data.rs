@@ -13,13 +13,13 @@ use super::marks::{Mark, mark};
 use super::messages::{Collected, Hindrance, Messages, number};
 use super::part::Part;
 use super::spans::{Overlap, Span, Spans};
-use super::tokens::Tokens;
 use crate::judge::{Level, ViolationKind};
 use crate::report::describe::{Weight, select, walk};
 use crate::report::roles::Roles;
 use crate::scenario::Outcome;
 use crate::world::SimTime;
 use crate::world::history::{Record, RecordId};
+use fencepost_timeline::story::tokens::Tokens;
 
 /// At most so many lines of the list.
 const MAX_LINES: usize = 160;

@@ -1,13 +1,11 @@
 //! The headline of a run's page, in plain words.
 
 use std::cmp::Reverse;
-use std::time::Duration;
-
-use fencepost_faults::{Fault, HOLDER, REQUESTER, REST};
 
 use crate::judge::{Level, Verdict, ViolationKind};
 use crate::scenario::{Outcome, Scenario};
 use crate::writing::words;
+pub use crate::writing::words::{capitalised, clause, list, spaced};
 
 /// A headline with more faults than this gives only their number.
 const MOST_FAULTS: usize = 2;
@@ -118,54 +116,6 @@ pub fn faults(outcome: &Outcome) -> Option<String> {
     }
 }
 
-/// Describes a fault by its effect, such as `buyer-1 stops for 15 s`.
-pub fn clause(fault: &Fault) -> String {
-    let lasting = fault.length.map(|length| format!(" for {}", spaced(length))).unwrap_or_default();
-    let in_words = |node: &str| match node {
-        HOLDER => "the holder".to_owned(),
-        REQUESTER => "the client behind the event".to_owned(),
-        REST => "the other clients and servers".to_owned(),
-        node => node.to_owned(),
-    };
-    let action = fault.action.renamed(in_words);
-    let (one, other) = action.sides();
-    let other = if other.is_empty() { "all other nodes".to_owned() } else { list(other) };
-    action.clause(&list(one), &other, &lasting, spaced)
-}
-
-/// Formats a duration with a space before its unit: `15 s`, `1.5 s`, `200 ms`.
-pub fn spaced(duration: Duration) -> String {
-    let (nanos, second) = (duration.as_nanos(), 1_000_000_000);
-    let units = [(second, "s"), (1_000_000, "ms"), (1_000, "µs"), (1, "ns")];
-    let (size, unit) = units.into_iter().find(|(size, _)| nanos >= *size).unwrap_or(units[0]);
-    let rest = format!("{:03}", nanos % size * 1_000 / size);
-    let rest = rest.trim_end_matches('0');
-    let point = if rest.is_empty() { "" } else { "." };
-    format!("{}{point}{rest} {unit}", nanos / size)
-}
-
-/// Joins items: `one`, `one and two`, `one, two and three`. Clauses with a subject get a comma before `and`.
-pub fn list(items: &[String]) -> String {
-    let are_clauses = items.iter().any(|item| item.contains(' '));
-    let and = if are_clauses { ", and " } else { " and " };
-    match items {
-        [] => String::new(),
-        [one] => one.clone(),
-        [others @ .., last] => format!("{}{and}{last}", others.join(", ")),
-    }
-}
-
-/// Returns the text with a capital first letter, unless it begins with the name of a node.
-pub fn capitalised(text: &str) -> String {
-    let first_word = text.split(' ').next().unwrap_or_default();
-    if first_word.contains(|letter: char| !letter.is_alphabetic()) {
-        return text.to_owned();
-    }
-    let mut letters = text.chars();
-    let first = letters.next().map(|first| first.to_uppercase().to_string()).unwrap_or_default();
-    first + letters.as_str()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -240,7 +190,7 @@ mod tests {
 
     #[test]
     fn durations_have_a_space_before_the_unit() {
-        let millis = Duration::from_millis;
+        let millis = std::time::Duration::from_millis;
         let said = [millis(15_000), millis(1_500), millis(20), millis(0)].map(spaced);
         assert_eq!(said, ["15 s", "1.5 s", "20 ms", "0 s"]);
     }

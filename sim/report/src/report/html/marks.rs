@@ -6,10 +6,10 @@ use fencepost_models::note::{Freed, Note};
 use fencepost_models::shop::ShopRequest;
 use serde::Serialize;
 
-use super::tokens::Tokens;
 use crate::report::describe::View;
 use crate::report::describe::{State, product};
 use crate::world::history::{Event, Record, RecordId, SignedNanos};
+use fencepost_timeline::story::tokens::Tokens;
 
 /// A sign: its record, its kind, and its text.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -45,7 +45,6 @@ mod section;
 mod spans;
 #[cfg(test)]
 mod tests;
-mod tokens;
 
 use maud::{Markup, PreEscaped, html};
 

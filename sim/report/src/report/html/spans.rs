@@ -11,10 +11,10 @@ use serde::{Serialize, Serializer};
 
 use super::lanes::{Lane, Role};
 use super::part::Part;
-use super::tokens::Tokens;
 use crate::report::describe::View;
 use crate::report::describe::{Cell, Glyph, State};
 use crate::world::history::{Event, FaultId, Record, RecordId, SignedNanos};
+use fencepost_timeline::story::tokens::Tokens;
 
 /// The line of a lane on which a span is drawn. Spans on one line do not overlap.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]

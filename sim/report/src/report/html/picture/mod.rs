@@ -1,9 +1,6 @@
-//! The picture of a run: its machines as boxes, in a few steps with one sentence each.
+//! The picture of a run: its machines as boxes, at each step of its story.
 //!
 //! ```text
-//! focus      the event that the steps lead to, and its clients     machines   the state of all nodes
-//! events     a step for each event that can explain it             copies     the queue on each ZooKeeper server
-//! steps      chooses the steps                                     sentinels  the opinion of each Sentinel
 //! boxes      what each box shows at a step                         gauges     the bars of leases
 //! layout     the places of boxes and arrows                        labels     the sizes and places of texts
 //! drawing    all steps as one SVG                                  animated   an SVG that plays by itself
@@ -11,24 +8,18 @@
 
 mod animated;
 mod boxes;
-mod copies;
 mod drawing;
-mod events;
-mod focus;
 mod gauges;
 mod labels;
 mod layout;
-mod machines;
-mod sentinels;
-mod steps;
 
 use fencepost_models::note::Note;
 use fencepost_models::shop::Fencing;
+use fencepost_timeline::story::{Story, copies, machines, steps};
 use maud::{Markup, PreEscaped, html};
 use serde::Serialize;
 
 pub use self::animated::{animated, animated_alone};
-use self::focus::Focus;
 use self::layout::Layout;
 pub use self::layout::Shape;
 use self::machines::Machines;
@@ -53,24 +44,15 @@ impl Picture {
         Self::shaped(outcome, fencing, Shape::Rows(layout::WIDTH))
     }
 
-    /// Returns the steps without a drawing. They end with a refusal, where the picture goes on to the rival's sale.
-    pub fn steps_to_result(outcome: &Outcome, fencing: Fencing) -> Vec<Step> {
-        let (roles, focus) = (Roles::of(&outcome.run.history), Focus::of(outcome));
-        let focus = Focus { end: focus.result, ..focus };
-        steps::choose(events::all(outcome, &focus, Machines::new(outcome, &roles, fencing)))
-    }
-
     pub fn shaped(outcome: &Outcome, fencing: Fencing, shape: Shape) -> Self {
         let roles = Roles::of(&outcome.run.history);
-        let focus = Focus::of(outcome);
-        let start = || Machines::new(outcome, &roles, fencing);
-        let mut steps = steps::choose(events::all(outcome, &focus, start()));
+        let Story { focus, mut steps, .. } = Story::to_next_sale(outcome, fencing);
         match shape {
             Shape::Rows(_) => {}
             Shape::Slide => steps::add_opening(&mut steps, &focus, &outcome.run.history),
             Shape::End => steps::keep_end(&mut steps),
         }
-        let frames = boxes::frames(&steps, start());
+        let frames = boxes::frames(&steps, Machines::new(outcome, &roles, fencing));
         let layout = Layout::new(&roles, &steps, &frames, shape);
         let parts = drawing::parts(&layout, &steps, &frames);
         Self { steps, parts, width: layout.width, height: layout.height }

@@ -2,19 +2,19 @@
 
 use std::time::Duration;
 
+use crate::owners::{Grant, Place};
 use fencepost_faults::{Action, Groups};
 use fencepost_models::lean::{VecMap, VecSet};
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::{Name, Note};
 use fencepost_models::shop::Fencing;
-use fencepost_world::owners::{Grant, Place};
 
 use super::copies::{Copies, Entry};
 use super::sentinels::Sentinels;
+use super::tokens::Tokens;
+use crate::describe::{State, View as _};
 use crate::judge::ViolationKind;
-use crate::report::describe::{State, View as _};
-use crate::report::html::tokens::Tokens;
-use crate::report::roles::Roles;
+use crate::roles::Roles;
 use crate::scenario::Outcome;
 use crate::world::history::{Event, FaultId, History, Record, RecordId, SignedNanos};
 use crate::world::{Role, SimTime, when_right_clocks_show};

@@ -4,7 +4,7 @@ use fencepost_models::machine::NodeId;
 use fencepost_models::note::Note;
 
 use super::{Fate, Need, Spot, Teller, Tone, arrows_to};
-use crate::report::html::headline::spaced;
+use crate::words::spaced;
 
 impl Teller<'_, '_> {
     pub(super) fn of_majority(&mut self, note: &Note) {

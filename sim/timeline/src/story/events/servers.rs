@@ -1,12 +1,12 @@
 //! The steps of the lock servers: how a grant is copied, kept or lost.
 
+use crate::owners::{Asker, End, Lost};
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::Note;
-use fencepost_world::owners::{Asker, End, Lost};
 
 use super::super::machines::Rank;
 use super::{Fate, Need, Spot, Teller, Tone, arrow, arrows_to};
-use crate::report::describe::View as _;
+use crate::describe::View as _;
 
 impl Teller<'_, '_> {
     pub(super) fn of_server(&mut self, note: &Note) {

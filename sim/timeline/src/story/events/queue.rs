@@ -1,10 +1,10 @@
 //! The steps of a ZooKeeper lock: the queue, its copies, and the heartbeats of the sessions.
 
+use crate::owners::zookeeper::session_in;
+use crate::owners::{Asker, Grant};
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::Note;
 use fencepost_models::zookeeper::protocol::Zxid;
-use fencepost_world::owners::zookeeper::session_in;
-use fencepost_world::owners::{Asker, Grant};
 
 use super::super::copies::Entry;
 use super::super::machines::Rank;

@@ -15,10 +15,10 @@ use fencepost_models::zookeeper::protocol::SessionId;
 use super::focus::Focus;
 use super::machines::{Machines, Rank};
 use super::steps::{Arrow, Fate, Need, Spot, Step, Tone};
+use crate::describe::{self, View as _};
 use crate::judge::ViolationKind;
-use crate::report::describe::{self, View as _};
-use crate::report::html::headline::capitalised;
 use crate::scenario::Outcome;
+use crate::words::capitalised;
 use crate::world::history::{Event, FaultId, Record, RecordId};
 
 struct Teller<'t, 'o> {

@@ -5,8 +5,8 @@ use fencepost_models::machine::NodeId;
 
 use super::super::focus::has_fired;
 use super::{Fate, Need, Teller, Tone, arrow};
-use crate::report::describe::View as _;
-use crate::report::html::headline::{clause, list, spaced};
+use crate::describe::View as _;
+use crate::words::{clause, list, spaced};
 use crate::world::FaultOutcome;
 use crate::world::history::{Event, FaultId, MessageId, RecordId};
 

@@ -1,12 +1,12 @@
 //! Follows the copy of the queue on each ZooKeeper server. Only a leader notes changes, so the messages tell what a follower has.
 
+use crate::owners::zookeeper::last_transaction;
+use crate::owners::{Asker, Owners};
 use fencepost_models::lean::VecMap;
 use fencepost_models::machine::NodeId;
 use fencepost_models::message::Message;
 use fencepost_models::note::{Name, Note};
 use fencepost_models::zookeeper::protocol::{Packet, Quorum, Zxid};
-use fencepost_world::owners::zookeeper::last_transaction;
-use fencepost_world::owners::{Asker, Owners};
 
 use crate::world::history::Envelope;
 

@@ -7,11 +7,11 @@ use fencepost_models::shop::Fencing;
 use super::super::focus::{Turn, sender};
 use super::super::machines::Rank;
 use super::{Fate, Need, Spot, Teller, Tone, arrow, arrows_to};
+use crate::describe::{Glyph, View as _};
 use crate::judge::ViolationKind;
-use crate::report::describe::{Glyph, View as _};
-use crate::report::html::headline::list;
+use crate::words::count;
+use crate::words::list;
 use crate::world::history::RecordId;
-use crate::writing::words::count;
 
 impl Teller<'_, '_> {
     /// Whether the timeline's own sentence about a note is worth a step.
