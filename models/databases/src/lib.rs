@@ -20,6 +20,7 @@ pub const PRODUCT: Product = Product {
     messages: || [ROWS, postgresql::MESSAGES, mysql::MESSAGES].concat(),
     events: &[mysql::LOCK_REFUSED],
     timeline: Some(&timeline::Databases),
+    log: |message| postgresql::log::of(message).or_else(|| rows::log::of(message)),
 };
 
 /// The statements of a database with rows.

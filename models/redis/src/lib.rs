@@ -4,6 +4,7 @@
 pub mod backends;
 pub mod load;
 pub mod locks;
+mod log;
 pub mod model;
 pub mod protocol;
 pub mod recipes;
@@ -18,6 +19,7 @@ pub const PRODUCT: Product = Product {
     messages: || model::command_names().chain(MESSAGES.iter().copied()).collect(),
     events: &[],
     timeline: Some(&timeline::Redis),
+    log: log::of,
 };
 
 /// The names of the messages between Redis servers, and the command of Sentinels.

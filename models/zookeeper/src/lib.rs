@@ -3,6 +3,7 @@
 
 pub mod backend;
 pub mod locks;
+mod log;
 pub mod model;
 mod protocol;
 pub mod recipes;
@@ -17,6 +18,7 @@ pub const PRODUCT: Product = Product {
     messages: || MESSAGES.to_vec(),
     events: &[],
     timeline: Some(&timeline::ZooKeeper),
+    log: log::of,
 };
 
 /// The packets of ZooKeeper.

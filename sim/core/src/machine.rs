@@ -267,6 +267,12 @@ pub trait Machine {
     fn refuses_for(&self, _request: InputId, _clock: LocalClock) -> Option<Duration> {
         None
     }
+
+    /// Describes each key or znode that a server has for a lock. `None` if its notes say it all.
+    #[doc(hidden)]
+    fn contents(&self, _lock: &str, _clock: LocalClock) -> Option<Vec<String>> {
+        None
+    }
 }
 
 /// A client that sends the same request again and again, for as long as its server refuses it.

@@ -14,6 +14,7 @@ mod behaviour;
 mod case;
 mod client;
 pub mod keys;
+pub mod log;
 mod method;
 pub mod protocol;
 mod system;
@@ -37,4 +38,6 @@ pub struct Product {
     pub events: &'static [&'static str],
     /// The sentences for its notes. A product that writes only neutral notes needs none.
     pub timeline: Option<&'static dyn timeline::Timeline>,
+    /// Words a message between its clients and its servers. Returns `None` for any other message.
+    pub log: fn(&fencepost_core::message::Message) -> Option<log::Logged>,
 }

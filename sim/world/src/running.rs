@@ -4,6 +4,7 @@
 use std::rc::Rc;
 use std::time::Duration;
 
+use fencepost_core::detail::Detail;
 use fencepost_core::machine::{Boot, Context, Effect, Input, InputId, NodeId, TimerId};
 use fencepost_core::random::{OtherFuture, Random};
 use fencepost_core::time::Mono;
@@ -43,6 +44,8 @@ pub(super) struct Running {
     pub next_look: SimTime,
     pub rest: Rest,
     pub idle: Idle,
+    /// Only a replay collects these.
+    pub details: Option<Vec<(RecordId, Detail)>>,
 }
 
 impl Running {
@@ -230,7 +233,7 @@ impl Running {
         debug_assert!(self.node(id).down.is_empty(), "a dead process gets no input");
         debug_assert!(self.network.host(id).powered, "a process runs only on a host with power");
         debug_assert!(self.outbox.is_empty(), "all effects of the last input are carried out");
-        let Self { kernel, nodes, outbox, gate, .. } = self;
+        let Self { kernel, nodes, outbox, gate, details, .. } = self;
         let node = &mut nodes[usize::from(id.0)];
         let (cause, event) = match pending {
             Pending::Started { cause } => (cause, Event::Started { incarnation: node.incarnation }),
@@ -279,7 +282,12 @@ impl Running {
         let clock = node.clock.get().read(kernel.now);
         let mut context = Context::new(clock, &mut next_connection, outbox);
         context.input = Some(InputId(record.0));
-        machine.handle(input, &mut context);
+        match details {
+            None => machine.handle(input, &mut context),
+            Some(details) => {
+                super::replay::handle(&mut **machine, input, &mut context, record, details)
+            }
+        }
         gate.next_connection.set(next_connection);
         self.carry_out(id, record);
     }

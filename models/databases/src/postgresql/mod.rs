@@ -15,6 +15,7 @@
 //! `models/databases/postgresql/FIDELITY.md` compares the model with the real servers.
 
 mod client;
+pub(crate) mod log;
 mod pooler;
 mod protocol;
 mod server;

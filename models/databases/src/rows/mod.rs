@@ -33,6 +33,7 @@ mod call;
 mod caller;
 mod client;
 mod items;
+pub(crate) mod log;
 pub(crate) mod quartz;
 mod record;
 mod row_locks;

@@ -6,6 +6,7 @@ mod agent;
 pub mod backend;
 mod http;
 pub mod lock;
+mod log;
 mod members;
 mod protocol;
 pub mod recipe;
@@ -23,6 +24,7 @@ pub const CONSUL: Product = Product {
     messages: || [crate::raft::MESSAGES, protocol::MESSAGES].concat(),
     events: server::EVENTS,
     timeline: None,
+    log: log::of,
 };
 
 /// How long a request waits for a leader. Source: `RPCHoldTimeout` in `agent/consul/config.go`.

@@ -4,6 +4,7 @@
 pub mod backend;
 mod client;
 mod lock;
+mod log;
 mod protocol;
 pub mod recipe;
 mod server;
@@ -27,6 +28,7 @@ pub const ETCD: Product = Product {
     messages: || [raft::MESSAGES, protocol::MESSAGES].concat(),
     events: &[raft::ELECTED, raft::STEPS_DOWN, LEASE_EXPIRED, COMPACTED],
     timeline: None,
+    log: log::of,
 };
 
 const LEASE_EXPIRED: &str = "lease-expired";

@@ -1,6 +1,7 @@
 //! One Redis server.
 
 mod config_file;
+mod contents;
 mod cron;
 mod idle;
 mod loading;
@@ -480,6 +481,10 @@ impl Machine for Server {
 
     fn refuses_for(&self, request: InputId, clock: LocalClock) -> Option<Duration> {
         self.repeats_nil_for(request, clock)
+    }
+
+    fn contents(&self, lock: &str, clock: LocalClock) -> Option<Vec<String>> {
+        Some(contents::of(&self.engine.data.keyspace, lock, clock.wall))
     }
 }
 

@@ -98,6 +98,13 @@ impl Machine for Supervised {
             Phase::Running(server) => server.takes_sockets_first(),
         }
     }
+
+    fn contents(&self, lock: &str, clock: crate::time::LocalClock) -> Option<Vec<String>> {
+        match &self.phase {
+            Phase::Waiting { .. } => None,
+            Phase::Running(server) => server.contents(lock, clock),
+        }
+    }
 }
 
 #[cfg(test)]

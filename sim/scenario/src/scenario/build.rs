@@ -23,7 +23,8 @@ use crate::judge::{Level, Verdict, Violation, ViolationKind, judge};
 use crate::own::{Node, OwnRecipe};
 use crate::quiet;
 use crate::world::history::{History, RecordId};
-use crate::world::{Fork, LinkId, Run, RunError, Skips, World, logging};
+use crate::world::replay::Replay;
+use crate::world::{Fork, LinkId, Run, RunError, SimTime, Skips, World, logging};
 
 /// Why a scenario could not be run.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -180,7 +181,7 @@ impl Scenario {
 
     fn outcome(&self, plan: Plan, run: Run, verdict: Verdict) -> Outcome {
         logging::violations(run.seed, &verdict);
-        Outcome { plan, run, verdict, declared: self.faults.len() }
+        Outcome { plan, run, verdict, declared: self.faults.len(), fork: None }
     }
 
     fn judged(&self, (world, plan): (World, Plan)) -> Result<Outcome, Failure> {
@@ -237,16 +238,34 @@ impl Scenario {
         future: NonZeroU64,
     ) -> Result<Outcome, Failure> {
         self.attempt(seed, || {
-            let (mut world, _) = self.world(seed)?;
-            let drawn = {
-                let _future = OtherFuture::begin(future);
-                self.plan(seed).split_off(self.faults.len())
-            };
-            world.fork(Fork { at, future, kept_faults: self.faults.len(), drawn });
-            let run = world.run(self.duration)?;
+            let run = self.forked_world(seed, at, future)?.run(self.duration)?;
             let verdict = judge(&run.history, &self.judge_settings());
-            Ok(Outcome::of(run, verdict))
+            Ok(Outcome { fork: Some((at, future)), ..Outcome::of(run, verdict) })
         })
+    }
+
+    fn forked_world(&self, seed: u64, at: RecordId, future: NonZeroU64) -> Result<World, Failure> {
+        let (mut world, _) = self.world(seed)?;
+        let drawn = {
+            let _future = OtherFuture::begin(future);
+            self.plan(seed).split_off(self.faults.len())
+        };
+        world.fork(Fork { at, future, kept_faults: self.faults.len(), drawn });
+        Ok(world)
+    }
+
+    /// Repeats a run up to a time, for the details of a report. `None` if it is no run of this scenario.
+    #[doc(hidden)]
+    pub fn replay(&self, outcome: &Outcome, until: SimTime, locks: &[String]) -> Option<Replay> {
+        let Run { seed, ref history, .. } = outcome.run;
+        let replay = || {
+            let world = match outcome.fork {
+                Some((at, future)) => self.forked_world(seed, at, future)?,
+                None => self.world(seed)?.0,
+            };
+            Ok(quiet::quietly(|| world.replay(history, until, locks)).0)
+        };
+        logging::muted(true, || self.attempt(seed, replay)).ok()?
     }
 
     /// Runs a function and catches its panic. A user's own code gets a new thread for each run, because the order of a

@@ -300,7 +300,8 @@ impl Scenario {
     }
 
     /// Says why no buyer of this scenario can claim a token.
-    fn why_no_claims(&self) -> Option<&'static str> {
+    #[doc(hidden)]
+    pub fn why_no_claims(&self) -> Option<&'static str> {
         match &self.lock {
             _ if !self.uses_shop() => Some("your own code does the work under the lock"),
             lock if lock.has_stock() => {

@@ -1,5 +1,6 @@
 //! What a test can ask about one run.
 
+use std::num::NonZeroU64;
 use std::ops::Range;
 use std::time::Duration;
 
@@ -7,6 +8,7 @@ use fencepost_faults::{Action, Plan};
 use fencepost_models::note::Note;
 
 use crate::judge::{Verdict, ViolationKind, holds};
+use crate::world::history::RecordId;
 use crate::world::{FaultOutcome, Run};
 
 /// A run and the judge's verdict on it.
@@ -31,6 +33,8 @@ pub struct Outcome {
     pub verdict: Verdict,
     /// The number of the scenario's own faults.
     pub(super) declared: usize,
+    /// Where a continuation leaves the run of its seed, and its number.
+    pub(super) fork: Option<(RecordId, NonZeroU64)>,
 }
 
 impl Outcome {
@@ -38,7 +42,13 @@ impl Outcome {
     #[doc(hidden)]
     pub fn of(run: Run, verdict: Verdict) -> Self {
         let plan = run.faults.iter().map(|outcome| outcome.fault.clone()).collect();
-        Self { plan, run, verdict, declared: 0 }
+        Self { plan, run, verdict, declared: 0, fork: None }
+    }
+
+    /// Whether the run comes from [`Scenario::run_otherwise`](super::Scenario::run_otherwise).
+    #[doc(hidden)]
+    pub const fn is_continuation(&self) -> bool {
+        self.fork.is_some()
     }
 
     /// Returns the number of pieces that the shop has sold more than once.

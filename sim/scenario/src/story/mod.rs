@@ -51,7 +51,7 @@ use std::time::Duration;
 pub use self::ending::Ending;
 use fencepost_models::lean::Order as _;
 
-use self::ending::ending;
+pub use self::ending::ending;
 use self::role::Roles;
 pub use self::role::{Blow, Target};
 use crate::judge::{Hold, Violation, ViolationKind, holds};

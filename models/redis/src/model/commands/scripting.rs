@@ -1,6 +1,7 @@
 //! Commands about scripts. Source: `eval.c`.
 
 use bytes::Bytes;
+use fencepost_core::detail::{self, Detail};
 
 use super::{attempt, integer, yes_or_no};
 use crate::model::engine::{Data, Engine};
@@ -35,6 +36,7 @@ type Runner = fn(&mut Engine, &[Bytes]) -> Result<Reply, Reply>;
 /// Runs a script. A `SELECT` in it ends with the script. Source: `script.c`, `scriptPrepareForRun`:
 /// a client of the script's own is given the caller's database.
 fn run(engine: &mut Engine, arguments: &[Bytes], runner: Runner) -> Reply {
+    detail::add(|| Detail::Script(arguments.to_vec()));
     let database = engine.data.keyspace.selected();
     let reply = attempt(|| runner(engine, arguments));
     engine.data.keyspace.select(database);

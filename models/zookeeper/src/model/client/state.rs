@@ -7,6 +7,8 @@ use std::sync::Arc;
 use std::task::Waker;
 use std::time::Duration;
 
+use fencepost_core::detail::{self, Detail};
+
 use super::watches::Registered;
 use super::{ClientSettings, Event, KeeperState, SharedReply};
 use crate::machine::InputId;
@@ -155,6 +157,9 @@ impl State {
     }
 
     pub(super) fn notify(&mut self, event: &Event) {
+        if let Event::State(state) = event {
+            detail::add(|| Detail::State(format!("{state:?}")));
+        }
         self.subscribers.retain(|subscriber| {
             let Some(subscriber) = subscriber.upgrade() else { return false };
             let mut subscriber = subscriber.borrow_mut();

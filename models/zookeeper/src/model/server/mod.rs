@@ -381,4 +381,8 @@ impl Machine for Server {
         }
         self.arm(context);
     }
+
+    fn contents(&self, lock: &str, _: crate::time::LocalClock) -> Option<Vec<String>> {
+        Some(crate::log::contents(self.tree(), lock))
+    }
 }
