@@ -1,4 +1,4 @@
-//! The corpus: every scenario under `seeds/` shows what it says it shows, and its timeline stays
+//! The corpus: every scenario under `seeds/` shows what it says it shows, and its explanation stays
 //! as it was reviewed. The files in `seeds/hunts/` and `seeds/tasks/` expect nothing of a single
 //! seed, so they are left out.
 
@@ -13,7 +13,7 @@ fn shows_what_it_says_and_looks_as_it_did(name: &str) {
     assert!(scenario.expect.is_some(), "{name} says nothing about what to expect");
     assert!(scenario.faults.len() <= 2, "{name} needs more than two faults");
     let outcome = outcome_of(&scenario);
-    insta::assert_snapshot!(name, report::text(&scenario, &outcome));
+    insta::assert_snapshot!(name, report::explain(&scenario, &outcome));
     assert!(
         scenario.is_met_by(&outcome.verdict),
         "{name} expects {:?} and shows {:?}",

@@ -8,6 +8,7 @@ mod empty_disks;
 mod ensemble;
 mod etcd;
 mod exhaustive;
+mod explanations;
 mod exports;
 mod first;
 mod first_look;

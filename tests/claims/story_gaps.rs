@@ -1,7 +1,7 @@
 //! A story has each step on which its end rests. The laws read the history, and look for its facts in the text.
 
 use fencepost::judge::ViolationKind::Oversell;
-use fencepost::judge::{Hold, holds};
+use fencepost::judge::{Hold, HoldEnd, Level, holds};
 use fencepost::models::machine::NodeId;
 use fencepost::models::note::Note;
 use fencepost::prelude::*;
@@ -183,6 +183,147 @@ impl<'a> Story<'a> {
             self.text
         );
     }
+}
+
+/// These laws hold for each kind of violation, and for a run without any.
+impl Story<'_> {
+    fn steps(&self) -> impl DoubleEndedIterator<Item = (&str, &str)> {
+        self.text.lines().filter_map(|it| it.trim_start().split_once("s  "))
+    }
+
+    /// The story names the worst violation, unless the store has refused the request that would have lost data.
+    fn has_its_result(&self) {
+        let kinds = self.outcome.verdict.kinds();
+        let worst = kinds.iter().filter(|it| Level::of([**it]) == Level::of(kinds.clone()));
+        let mut words = Vec::from_iter(worst.flat_map(|kind| match kind {
+            Oversell => vec!["takes the order of", kind.row().clause],
+            ViolationKind::TwoHolders => vec!["still believe", kind.row().clause],
+            _ => vec![kind.row().clause],
+        }));
+        if Level::of(kinds.clone()) == Level::Overlaps {
+            words.extend(["the store refuses", "by its id"]);
+        }
+        let text = self.text.to_lowercase();
+        assert!(
+            kinds.is_empty() || words.iter().any(|it| text.contains(it)),
+            "no step has {kinds:?}: {}",
+            self.text
+        );
+    }
+
+    /// A stuck lock comes from a grant that the story has not shown being given back.
+    fn has_the_grant_of_a_kept_lock(&self) {
+        let Some((steps, rest)) = self.text.split_once(" keeps the lock for ") else { return };
+        let (owner, _) = rest.split_once(',').expect("an owner");
+        let last = |words: &str| steps.rfind(&words.replace('#', owner));
+        let grants = [
+            "# gets ",
+            "grants the lock to #",
+            "# joins the queue",
+            "# asks for the lock",
+            "old lock of #",
+            "# comes back",
+        ];
+        let is_release_in_vain = holds(self.history).last().is_some_and(|hold| {
+            !self
+                .history
+                .notes()
+                .any(|it| it.0 > hold.end && matches!(it.2.kind(), "key-set" | "granted"))
+        });
+        let grant = grants.into_iter().filter_map(last).max();
+        assert!(
+            grant.is_some() && (is_release_in_vain || grant > last("# gives the lock back")),
+            "the kept lock has no grant: {}",
+            self.text
+        );
+    }
+
+    fn ends_each_hold_before_the_next(&self) {
+        let told = |at: SimTime, name: &str, words: &str| {
+            self.steps().any(|it| {
+                format!("{}s", it.0) == at.to_string()
+                    && it.1.starts_with(name)
+                    && it.1.contains(words)
+                    && !it.1.contains("again")
+                    && !it.1.contains("next")
+            })
+        };
+        let mut all = holds(self.history);
+        all.retain(|it| {
+            !it.shared
+                && !it.reentered
+                && told(it.from, self.history.name(it.node), "gets the lock")
+        });
+        for pair in all
+            .windows(2)
+            .filter(|it| it[0].ended_by == HoldEnd::Released && it[0].end < it[1].begin)
+        {
+            // A commit is an order and a release at once.
+            let is_commit = self
+                .history
+                .notes()
+                .any(|it| it.2.kind() == "write-taken" && self.history.name(it.1.node) != "store");
+            if !is_commit {
+                self.tells(pair[0].until, "gives the lock back");
+            }
+        }
+    }
+
+    /// A server that has crashed does nothing until it has started again.
+    fn has_no_dead_server_at_work(&self) {
+        for name in self.history.nodes.iter().filter(|it| !it.starts_with("buyer")) {
+            let mut is_down = false;
+            for (_, step) in self.steps() {
+                let has = |all: &[&str]| all.iter().any(|it| step.contains(&it.replace('#', name)));
+                let works = has(&[
+                    "# gets no heartbeat",
+                    "# ends the session",
+                    "runs out on #,",
+                    "runs out on #.",
+                    "elect # as",
+                    "# is promoted",
+                ]);
+                assert!(!(is_down && works), "{name} is down at {step:?}: {}", self.text);
+                is_down = has(&["# crashes", "# loses power"])
+                    || is_down
+                        && !has(&["# starts again", "# has started", "# delays its restart"]);
+            }
+        }
+    }
+}
+
+pub fn check_any_run(sale: &Scenario, outcome: &Outcome) {
+    let story = Story::of(sale, outcome);
+    story.has_its_result();
+    story.has_the_grant_of_a_kept_lock();
+    story.has_no_dead_server_at_work();
+    if outcome.verdict.violations.is_empty() {
+        story.ends_each_hold_before_the_next();
+    }
+}
+
+#[test]
+fn runs_with_any_result_have_whole_stories() {
+    for sale in systems() {
+        seeds(1, 100)
+            .into_par_iter()
+            .for_each(|seed| check_any_run(&sale, &sale.run(seed).unwrap()));
+    }
+}
+
+#[test]
+fn a_grant_before_a_pause_has_a_step_if_the_client_reads_it_after_the_pause() {
+    let file = r#"
+title = "A pause before the reply"
+lock = { recipe = "set-nx", ttl = "4s" }
+backend = { kind = "redis" }
+shop = { stock = 1, buyers = 2, hold = "2s" }
+duration = "10s"
+faults = [{ kind = "pause", node = "requester", when = { event = "key-set" }, for = "3900ms" }]"#;
+    let sale = Scenario::from_toml("late reply", file).unwrap();
+    let story = sale.story(&sale.run(0).unwrap());
+    let first = story.lines().nth(2).unwrap();
+    assert!(first.contains("redis grants the lock to buyer-"), "{story}");
 }
 
 /// Checks the stories of a seed without and with a token. Returns false if the seed does not oversell.

@@ -5,13 +5,12 @@ use std::fmt;
 use std::time::Duration;
 
 use fencepost_scenario::corpus;
-use fencepost_scenario::judge::{Books, Level, ViolationKind, holds};
-use fencepost_scenario::scenario::{Backend, Outcome, Scenario, TokenFrom};
-use fencepost_scenario::story::{Mechanism, two_grants};
-use fencepost_scenario::world::history::{Event, Record};
-use fencepost_timeline::describe::{Glyph, Sentence, State, View as _, walk};
+use fencepost_scenario::judge::{Books, Level};
+use fencepost_scenario::scenario::{Outcome, Scenario, TokenFrom};
 use fencepost_timeline::paint::{PAGE_WIDTH, Painter, Styled as _};
-use fencepost_timeline::roles::Roles;
+use fencepost_timeline::story::Story;
+use fencepost_timeline::story::steps::{Need, Tone};
+use fencepost_timeline::words::spaced;
 
 /// Each system with its scenario and a seed. Under RedLock's seed, the buyers get their tokens in the order of their
 /// grants. The lesson `redlock` has the other order too.
@@ -40,11 +39,11 @@ pub fn page(colour: bool) -> Result<String, Box<dyn Error>> {
     for (system, name, seed) in SYSTEMS {
         let [failure, cure] = scenarios(name)?;
         let (broken, cured) = (failure.run(seed)?, cure.run(seed)?);
-        let lease = seconds(failure.granted_lease().unwrap_or_default());
+        let lease = spaced(failure.granted_lease().unwrap_or_default());
         screen.plain(&format!("\n{system}, lease {lease}   ({name}, seed {seed})\n"))?;
         story(screen, &failure, &broken)?;
-        books(screen, "  without a token: ", &broken)?;
-        books(screen, "  with a token:    ", &cured)?;
+        books(screen, "  without a token: ", &failure, &broken)?;
+        books(screen, "  with a token:    ", &cure, &cured)?;
     }
     Ok(format!(
         "{page}
@@ -64,85 +63,34 @@ pub fn scenarios(name: &str) -> Result<[Scenario; 2], Box<dyn Error>> {
     Ok([failure.clone(), failure.but(|s| s.shop.lock_use.token_from = TokenFrom::Store)])
 }
 
-/// Writes the steps that lead to two holders, and how long both hold the lock.
-fn story(
+/// Writes the grants and the faults that lead to two holders.
+fn story(screen: &mut Screen<'_>, scenario: &Scenario, outcome: &Outcome) -> fmt::Result {
+    let mut story = Story::of(outcome, scenario.fencing());
+    let second_grant = story.steps.iter().position(|it| it.tone == Tone::Bad);
+    story.steps.truncate(second_grant.map_or(0, |it| it + 1));
+    // A promotion rests on a fault.
+    story.steps.retain(|it| it.need == Need::Turn || it.fault.is_some() || !it.rests_on.is_empty());
+    for step in &story.steps {
+        screen.paragraph(
+            &format!("{:>9}  ", step.at.to_string()),
+            Default::default(),
+            &step.text,
+        )?;
+    }
+    Ok(())
+}
+
+/// Writes what the store does with the second order, and the sales.
+fn books(
     screen: &mut Screen<'_>,
+    label: &str,
     scenario: &Scenario,
     outcome: &Outcome,
-) -> Result<(), Box<dyn Error>> {
-    let (history, kind) = (&outcome.run.history, ViolationKind::TwoHolders);
-    let holds = holds(history);
-    let both = outcome.verdict.first(kind).and_then(|it| two_grants(outcome, it, &holds));
-    let [first, second] = both.ok_or("the run has no two holders")?;
-    let why = Mechanism::of(scenario, outcome, kind).and_then(|it| it.ending);
-    let why = why.map(|it| format!(": {}", it.in_words())).unwrap_or_default();
-    let is_majority = scenario.backend.as_ref().is_some_and(Backend::is_majority);
-    walk(outcome, &Roles::of(history), |state, id, record, said| {
-        let step = match id {
-            _ if id == first.begin => Some(grant(state, record, is_majority)),
-            _ if id == second.begin => Some(grant(state, record, is_majority) + &why),
-            _ => cause(state, record, said).filter(|_| id < second.begin),
-        };
-        step.map_or(Ok(()), |it| screen.plain(&format!("{:>9}  {it}.\n", record.at.to_string())))
-    })?;
-    let (one, other) = (first.holder_name(history), second.holder_name(history));
-    let together = seconds(first.until.min(second.until).saturating_since(second.from));
-    let text = format!("{one} and {other}, for {together}");
-    Ok(screen.paragraph("  two holders:     ", Level::Overlaps.style(), &text)?)
-}
-
-fn grant(state: &State<'_>, record: &Record, is_majority: bool) -> String {
-    let (servers, owners) = (&state.roles.servers, &state.owners);
-    let locks = state.roles.locks.iter().filter_map(|it| owners.locks.find(it.as_bytes()));
-    let votes =
-        locks.flat_map(|it| owners.of(it)).filter(|it| owners.owner(it) == Some(record.node));
-    let from = is_majority.then(|| format!(" from {} of {} servers", votes.count(), servers.len()));
-    format!("{} gets the lock{}", state.name(record.node), from.unwrap_or_default())
-}
-
-/// Describes a fault, or what a server does after one.
-fn cause(state: &State<'_>, record: &Record, said: &[Sentence]) -> Option<String> {
-    let name = state.name(record.node);
-    match record.event {
-        Event::FaultBegan(id) => {
-            let fault = &state.run.faults.get(id.0 as usize)?.fault;
-            let lasting =
-                fault.length.map(|it| format!(" for {}", seconds(it))).unwrap_or_default();
-            let nodes = fault.action.nodes();
-            let (one, others) = nodes.split_first()?;
-            Some(fault.action.clause(one, &others.join(", "), &lasting, seconds))
-        }
-        Event::Started { incarnation: 1.. } => Some(format!("{name} starts again")),
-        _ if state.history().note_of(record)?.kind() == "promoted" => {
-            Some(format!("the replica {name} becomes the master"))
-        }
-        _ => said.iter().find(|it| it.mark == Some(Glyph::Expired)).map(|it| it.text.clone()),
-    }
-}
-
-/// Writes the orders that the store has refused, and then the sales.
-fn books(screen: &mut Screen<'_>, label: &str, outcome: &Outcome) -> fmt::Result {
+) -> fmt::Result {
     let books @ Books { initial, sold, .. } = outcome.verdict.books;
     let style = if books.surplus() == 0 { Level::Holds } else { Level::LosesData }.style();
-    let (mut lines, mut buyers) = (Vec::new(), Vec::new());
-    walk(outcome, &Roles::of(&outcome.run.history), |state, _, record, said| {
-        let refusals = said.iter().filter(|it| it.mark == Some(Glyph::Refused));
-        lines.extend(refusals.map(|it| format!("The {}.", it.text)));
-        if state.history().note_of(record).is_some_and(|it| it.kind() == "write-taken") {
-            buyers.extend(state.brought_by(record).map(|it| state.name(it.from).to_owned()));
-        }
-        fmt::Result::Ok(())
-    })?;
-    let (buyers, oversold) = (buyers.join(" and to "), books.oversold());
-    lines.push(format!(
-        "The piece goes to {buyers}: {sold} sold of {initial}, {oversold} oversold."
-    ));
-    let indent = " ".repeat(label.len());
-    let labels = std::iter::once(label).chain(std::iter::repeat(indent.as_str()));
-    labels.zip(&lines).try_for_each(|(label, line)| screen.paragraph(label, style, line))
-}
-
-fn seconds(time: Duration) -> String {
-    let text = format!("{}.{:03}", time.as_secs(), time.subsec_millis());
-    format!("{} s", text.trim_end_matches('0').trim_end_matches('.'))
+    let last = Story::of(outcome, scenario.fencing()).steps.pop().map(|it| it.text);
+    screen.paragraph(label, style, &last.unwrap_or_default())?;
+    let sales = format!("{sold} sold of {initial}, {} oversold.", books.oversold());
+    screen.paragraph(&" ".repeat(label.len()), style, &sales)
 }

@@ -14,7 +14,11 @@ pub fn of(message: &Message) -> Option<Logged> {
     let Message::ZooKeeper(packet) = message else { return None };
     Some(match &**packet {
         Packet::Connect(it) if it.session == SessionId::NONE => Meaning::Request.with("connect"),
-        Packet::Connect(it) => Meaning::Request.with(format!("connect {}", session(it.session))),
+        Packet::Connect(it) => Meaning::Request.with(format!(
+            "connect {}, lastZxidSeen {}",
+            session(it.session),
+            it.last_zxid_seen.0
+        )),
         Packet::Connected(it) if it.timeout_ms == 0 => Meaning::Refused.with("session expired"),
         Packet::Connected(it) => Meaning::Done.with(session(it.session)),
         Packet::Request { xid, op } => meaning(op).with(request(op)).numbered((*xid).into()),
@@ -42,6 +46,8 @@ const fn meaning(op: &Op) -> Meaning {
         Op::Ping | Op::SetWatches(_) => Meaning::Routine,
         // It is the parent of a lock.
         Op::Create { mode, .. } if !mode.ephemeral && !mode.sequential => Meaning::Routine,
+        // A waiter has its place in the queue only with the watch on the znode before its own.
+        Op::Exists { watch: true, .. } | Op::GetData { watch: true, .. } => Meaning::Write,
         _ if op.is_write() => Meaning::Write,
         _ => Meaning::Request,
     }

@@ -4,9 +4,9 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use super::explained;
 use super::progress;
 use super::running::Running;
-use super::story::story;
 use crate::judge::ViolationKind;
 use crate::report::html::{self, Shown};
 use crate::scenario::{Outcome, Scenario};
@@ -67,7 +67,7 @@ pub fn explain(
     let command = origin.command(&running);
     let page = html::page(&Shown { replay: Some(&command), ..Shown::new(scenario, outcome) });
     let page = look_at(save(&running, scenario, origin, "html", &page));
-    format!("{}\n{}\n{page}", story(scenario, outcome, kind), replay(origin))
+    format!("{}\n{}\n{page}", explained(scenario, outcome, kind), replay(origin))
 }
 
 /// Describes the smallest scenario with the same violation. The test itself cannot run that scenario, so the function

@@ -52,6 +52,7 @@ use self::fired::Fired;
 use self::runs::{Ran, Sought, first, show_if_replayed};
 pub use self::search::{Faults, Search};
 pub use self::seeds::Seeds;
+pub(crate) use self::story::explained;
 #[cfg(doc)]
 use crate::judge::Invariant;
 use crate::judge::ViolationKind;
@@ -159,7 +160,7 @@ impl Found {
         story::with_title(&self.scenario, &self.outcome, Some(self.kind))
     }
 
-    /// Returns the timeline that `fencepost run` prints.
+    /// Returns the timeline that `fencepost run --full` prints.
     ///
     /// ```
     /// use fencepost::claim::Claims as _;

@@ -80,7 +80,7 @@ pub enum Command {
     /// Prints the JSON schema of scenario files. Editors complete and check keys with it.
     #[command(after_help = "Example: fencepost schema --out fencepost.schema.json")]
     Schema(schema::Arguments),
-    /// Runs a scenario once and shows what happened, as a timeline.
+    /// Runs a scenario once and explains what happened, with the real commands.
     ///
     /// The exit code is 0 if the run shows exactly the violations that the scenario expects, else 1.
     ///
@@ -206,7 +206,10 @@ pub struct RunArguments {
     /// The number of that continuation, as `fencepost likelihood` prints it.
     #[arg(long, value_name = "N", requires = "from", alias = "future")]
     pub continuation: Option<NonZeroU64>,
-    /// The format of the result. The default is text, or html or svg if the name in --out ends so.
+    /// Prints the timeline of all nodes, as --format text does.
+    #[arg(long)]
+    pub full: bool,
+    /// The format of the result. The default is an explanation with the deciding steps, or html or svg if the name in --out ends so.
     #[arg(long, value_enum)]
     pub format: Option<Format>,
     /// Writes the result to this file instead of standard output.

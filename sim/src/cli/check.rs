@@ -53,8 +53,8 @@ pub struct Arguments {
         conflicts_with = "run"
     )]
     accept: Option<Accepted>,
-    /// Shows the tables of all margins, cases and cures.
-    #[arg(long, requires = "lock", conflicts_with_all = ["run", "about"])]
+    /// Shows the tables of all margins, cases and cures. With --run, shows the timeline of all nodes.
+    #[arg(long, requires = "lock", conflicts_with = "about")]
     full: bool,
     /// Also shows how often random faults of each kind break the lock.
     #[arg(long, requires = "lock", conflicts_with = "run")]
@@ -77,9 +77,9 @@ pub struct Arguments {
     /// The writer of the lock report renews single rows. The others stay as they are in the file of --out.
     #[arg(long, hide = true, requires_all = ["all", "out"], conflicts_with = "format")]
     only: Vec<String>,
-    /// The format of the answer.
-    #[arg(long, value_enum, default_value_t = CheckFormat::Text)]
-    format: CheckFormat,
+    /// The format of the answer. The default is text.
+    #[arg(long, value_enum)]
+    format: Option<CheckFormat>,
     /// Writes the scenario behind the answer to this file, for `run`, `hunt` and `shrink`. A name that ends with the
     /// --format (.html, .json) gets the result instead. With --all, writes the page.
     #[arg(long, value_name = "FILE")]
@@ -111,14 +111,18 @@ impl Arguments {
         self.lock.iter().flat_map(split).collect()
     }
 
+    fn format(&self) -> CheckFormat {
+        self.format.unwrap_or(CheckFormat::Text)
+    }
+
     /// Whether the answer has all margins, cases and cures.
     fn is_full(&self) -> bool {
-        self.full || self.rates || self.format != CheckFormat::Text
+        self.full || self.rates || self.format() != CheckFormat::Text
     }
 
     /// The file for the result. Other files get the scenario.
     fn result_file(&self) -> Option<&Path> {
-        let ending = match self.format {
+        let ending = match self.format() {
             CheckFormat::Text => return None,
             CheckFormat::Json => "json",
             CheckFormat::Html => "html",
@@ -193,7 +197,7 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
     arguments
         .write_scenario(&scenario(&question, Trouble::Mixed)?.but(|s| s.random_limits = limits))?;
     // JSON has the keys of the rates in any case.
-    let is_json = arguments.format == CheckFormat::Json;
+    let is_json = arguments.format() == CheckFormat::Json;
     let check = check.rates(arguments.rates || is_json).second_choice(!is_json);
     answer(arguments, &check.brief(!arguments.is_full()), &arguments.command(&question))
 }
@@ -204,7 +208,7 @@ fn answer(arguments: &Arguments, check: &Check, command: &str) -> Result<Ending,
     let options = TextOptions { colour, command: Some(command) };
     let print = |text: String| output::text(arguments.result_file(), &text);
 
-    let is_text = arguments.format == CheckFormat::Text;
+    let is_text = arguments.format() == CheckFormat::Text;
     let is_full = arguments.is_full();
     let (mut head, mut told) = ((String::new(), Ok(())), 0);
     let found = watched(|progress, beside| {
@@ -239,7 +243,7 @@ fn answer(arguments: &Arguments, check: &Check, command: &str) -> Result<Ending,
     })?;
     let Some(((), more)) = cured else { return Ok(Ending::Interrupted) };
     report.elapsed_ms = u64::try_from((elapsed + more).as_millis()).unwrap_or(u64::MAX);
-    print(match arguments.format {
+    print(match arguments.format() {
         CheckFormat::Text if is_full => check::cures_text(&report, &options),
         CheckFormat::Text => check::advice_text(&report, &options),
         CheckFormat::Html => check::page(&report),
@@ -271,17 +275,17 @@ fn side_by_side(arguments: &Arguments, assumed: &Assumed) -> Result<Ending, Fail
         .collect::<Result<Vec<_>, _>>()?;
     let check = |question| {
         let check = prepared(arguments, Check::new(question)).assume(assumed.clone());
-        check.rates(false).second_choice(arguments.format == CheckFormat::Html)
+        check.rates(false).second_choice(arguments.format() == CheckFormat::Html)
     };
     let checks: Vec<Check> = questions.into_iter().map(check).collect();
     let names: Vec<String> =
         arguments.locks().iter().map(|it| it.to_string_lossy().into_owned()).collect();
-    let is_text = arguments.format == CheckFormat::Text;
+    let is_text = arguments.format() == CheckFormat::Text;
     let found = watched(|progress, beside| one_by_one(&checks, &names, is_text, progress, beside))?;
     let Some((reports, _)) = found else { return Ok(Ending::Interrupted) };
     let choice = Choice::new(names, reports);
     let options = TextOptions { colour: output::wants_colour(&io::stdout()), command: None };
-    let text = match arguments.format {
+    let text = match arguments.format() {
         CheckFormat::Text => check::choice_text(&choice, &options),
         CheckFormat::Html => check::choice_page(&choice),
         CheckFormat::Json => serde_json::to_string_pretty(&choice).unwrap_or_default() + "\n",
@@ -441,6 +445,7 @@ fn show_run(
     check: Check,
     wanted: &Wanted,
 ) -> Result<Ending, Failed> {
+    output::check_full(arguments.full, arguments.format() == CheckFormat::Text)?;
     question.warnings.iter().for_each(|it| eprintln!("warning: {it}"));
     let (scenario, name) = match wanted {
         Wanted::Rate(trouble, seed) => {
@@ -462,10 +467,13 @@ fn show_run(
     let outcome = scenario.run(scenario.seed).map_err(|failure| miette!("{failure}"))?;
     arguments.write_scenario(&scenario)?;
     let replay = format!("{} --run {name}", arguments.command(question));
-    let write = |out: &mut output::Out<'_>| match arguments.format {
+    let write = |out: &mut output::Out<'_>| match arguments.format() {
         CheckFormat::Text => {
             let colour = output::wants_colour(&io::stdout());
-            output::page(out, &scenario, &outcome, colour, Some(&replay))
+            match arguments.full || arguments.format.is_some() {
+                true => output::page(out, &scenario, &outcome, colour, Some(&replay)),
+                false => output::explanation(out, &scenario, &outcome, colour, &replay, None),
+            }
         }
         CheckFormat::Json => crate::report::json(&scenario, &outcome, out),
         CheckFormat::Html => {
@@ -482,10 +490,10 @@ fn show_run(
 }
 
 fn all(arguments: &Arguments) -> Result<Ending, Failed> {
-    if arguments.format == CheckFormat::Html {
+    if arguments.format() == CheckFormat::Html {
         return Err(miette!("--all writes Markdown or JSON: leave out `--format html`").into());
     }
-    let prepare = |check| prepared(arguments, check).rates(arguments.format == CheckFormat::Json);
+    let prepare = |check| prepared(arguments, check).rates(arguments.format() == CheckFormat::Json);
     if let Some(path) = arguments.out.as_deref().filter(|_| !arguments.only.is_empty()) {
         let old =
             std::fs::read_to_string(path).map_err(|why| miette!("{}: {why}", path.display()))?;
@@ -498,7 +506,7 @@ fn all(arguments: &Arguments) -> Result<Ending, Failed> {
     }
     let overview = watched(|progress, _| check::overview(prepare, progress))?;
     let Some((overview, _)) = overview else { return Ok(Ending::Interrupted) };
-    let text = match arguments.format {
+    let text = match arguments.format() {
         CheckFormat::Json => serde_json::to_string_pretty(&overview).unwrap_or_default() + "\n",
         _ => overview.to_markdown(),
     };

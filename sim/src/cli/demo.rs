@@ -4,14 +4,15 @@ use std::fmt;
 use std::io::{self, IsTerminal as _, Write as _};
 use std::path::Path;
 
+use fencepost_timeline::explain::Explanation;
+use fencepost_timeline::story::Story;
 use miette::{IntoDiagnostic, Report, WrapErr, miette};
 
 use super::output::{self, Out, width};
 use super::{DemoArguments, Ending, Failed};
 use crate::gallery::{self, GalleryError, Told};
-use crate::judge::Level;
 use crate::lessons::{self, CHAPTERS, Lesson, class};
-use crate::report::html::drawing::{Picture, Tone, short_headline};
+use crate::report::html::drawing::short_headline;
 use crate::writing::paint::{Painter, Styled as _};
 
 pub fn main(arguments: &DemoArguments) -> Result<Ending, Failed> {
@@ -166,21 +167,12 @@ fn wait_for_enter(out: &mut Out<'_>) -> io::Result<()> {
     Ok(())
 }
 
-/// Writes the steps and the headline that the lab has for this run.
+/// Writes the steps that the lab has for this run, with their commands, and its headline.
 fn write_steps(painter: &mut Painter<'_, String>, run: &Told) -> fmt::Result {
     let Told { scenario, outcome, .. } = run;
     let level = crate::hunt::level_of(scenario, outcome);
-    for step in Picture::of(outcome, scenario.fencing()).steps {
-        let style = match step.tone {
-            Tone::Plain => None,
-            Tone::Fault => Some(Level::Overlaps.style()),
-            Tone::Bad => Some(level.style().bold()),
-            Tone::Good => Some(Level::Holds.style().bold()),
-        };
-        let time = format!("{:>8}  ", step.at.to_string());
-        painter.paragraph(&time, style.unwrap_or_default(), &step.text)?;
-    }
-    painter.end_line()?;
+    let story = Story::to_next_sale(outcome, scenario.fencing());
+    Explanation::of_story(scenario, outcome, story).write(painter)?;
     let result = format!("{level}: {}", short_headline(scenario, outcome));
     painter.paragraph("result    ", level.style().bold(), &result)
 }

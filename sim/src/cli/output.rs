@@ -10,10 +10,41 @@ use miette::{IntoDiagnostic, Report, WrapErr};
 
 use crate::report::{self, TextOptions};
 use crate::scenario::{Outcome, Scenario};
+use crate::writing::paint::Painter;
 
 pub type Out<'a> = BufWriter<Box<dyn Write + 'a>>;
 
-/// Writes a run as a page to read.
+/// Writes the explanation of a run, and the commands that go on from it.
+pub fn explanation(
+    out: &mut Out<'_>,
+    scenario: &Scenario,
+    outcome: &Outcome,
+    colour: bool,
+    replay: &str,
+    cure: Option<&str>,
+) -> io::Result<()> {
+    let mut page = String::new();
+    let painter = &mut Painter { out: &mut page, colour, width: width() };
+    let timeline = format!("{replay} --full");
+    let commands =
+        [Some(("replay", replay)), cure.map(|it| ("cure", it)), Some(("timeline", &timeline))];
+    fencepost_timeline::explain::write(painter, scenario, outcome)
+        .and_then(|()| commands.iter().flatten().try_for_each(|it| painter.command(it.0, it.1)))
+        .map_err(io::Error::other)?;
+    out.write_all(page.as_bytes())
+}
+
+/// Refuses `--full` for a run in a format that it would not change.
+pub fn check_full(is_full: bool, is_text: bool) -> Result<(), Report> {
+    match is_full && !is_text {
+        true => {
+            Err(Report::msg("--full prints the timeline as text: leave it out for another format"))
+        }
+        false => Ok(()),
+    }
+}
+
+/// Writes a run as a timeline.
 pub fn page(
     out: &mut Out<'_>,
     scenario: &Scenario,

@@ -5,6 +5,7 @@ use std::io::{self, Write as _};
 use miette::{Report, miette};
 
 use super::{Ending, Failed, Format, RunArguments, output, source};
+use crate::corpus::{self, Known};
 use crate::determinism::{self, NotTheSame};
 use crate::report;
 use crate::report::html::Besides;
@@ -21,6 +22,7 @@ pub fn main(arguments: &RunArguments) -> Result<Ending, Failed> {
         }
         _ => Format::Text,
     });
+    output::check_full(arguments.full, matches!(format, Format::Text))?;
     if !matches!(format, Format::Text | Format::Json | Format::Jsonl) {
         output::warn(&scenario);
     }
@@ -36,6 +38,11 @@ pub fn main(arguments: &RunArguments) -> Result<Ending, Failed> {
         replay.push_str(&format!(" --from {from} --continuation {future}"));
     }
     let write = |out: &mut output::Out<'_>, colour: bool| match format {
+        Format::Text if !arguments.full && arguments.format.is_none() => {
+            let cure = cure(arguments, &scenario)
+                .filter(|_| seed == scenario.seed && arguments.from.is_none());
+            output::explanation(out, &scenario, &outcome, colour, &replay, cure.as_deref())
+        }
         Format::Text => output::page(out, &scenario, &outcome, colour, Some(&replay)),
         Format::Json => report::json(&scenario, &outcome, out),
         Format::Jsonl => report::jsonl(&scenario, &outcome, out),
@@ -63,6 +70,18 @@ pub fn main(arguments: &RunArguments) -> Result<Ending, Failed> {
     } else {
         Ending::NotAsExpected
     })
+}
+
+/// Returns the command for a cure of an unchanged scenario of the corpus. The store's token comes first.
+fn cure(arguments: &RunArguments, scenario: &Scenario) -> Option<String> {
+    let read = |it: &Known| Scenario::from_toml(it.name, it.toml).ok();
+    let known = corpus::find(arguments.scenario.file_stem()?.to_str()?);
+    let name = known.filter(|it| read(it).as_ref() == Some(scenario))?.name;
+    let near = corpus::scenarios().iter().filter(|it| it.toml.contains(name));
+    let cures = near
+        .filter_map(|it| Some((it.name, read(it)?)))
+        .filter(|it| it.1.cures.iter().any(|it| it == name));
+    Some(output::replay(cures.min_by_key(|it| !it.1.store_issues_tokens())?.0.as_ref()))
 }
 
 /// Runs the scenario, or a continuation of it.

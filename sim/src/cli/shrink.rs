@@ -33,6 +33,7 @@ pub fn main(arguments: &ShrinkArguments) -> Result<Ending, Failed> {
     }
     eprintln!("{}", summary(&shrunk));
     eprintln!("cause: {}", shrunk.mechanism);
+    eprint!("\n{}", crate::claim::explained(&shrunk.scenario, &shrunk.outcome, Some(shrunk.kind)));
     if let Some(path) = &arguments.out {
         eprintln!("replay: {}", output::replay(path));
     }

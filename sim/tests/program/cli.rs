@@ -300,15 +300,20 @@ fn demo_tells_each_step_of_the_lab_and_only_full_has_the_log_of_the_servers() {
     use fencepost::report::html::drawing::Picture;
 
     let told = stdout(&fencepost(&["demo", "failover"])).to_string();
-    let told = Vec::from_iter(told.split_whitespace()).join(" ");
+    let told = Vec::from_iter(told.replace(['↯', '✖', '✔'], "").split_whitespace()).join(" ");
+    let mut rest = told.as_str();
     for run in fencepost::lessons::find("failover").unwrap().steps {
         let run = fencepost::gallery::Told::of(run).unwrap();
         let steps = Picture::of(&run.outcome, run.scenario.fencing()).steps;
-        let story =
-            Vec::from_iter(steps.iter().map(|it| format!("{} {}", it.at, it.text))).join(" ");
-        assert!(told.contains(&format!("─ {story} result")), "{story}\n{told}");
+        for step in steps.iter().map(|it| format!("{} {}", it.at, it.text)) {
+            rest = rest.split_once(&step).unwrap_or_else(|| panic!("{step}\n{told}")).1;
+        }
     }
-    assert!(!told.contains("+odown") && !told.contains('…') && !told.contains("Enter"), "{told}");
+    assert!(
+        !told.contains("+odown") && !told.contains("left out") && !told.contains("Enter"),
+        "{told}"
+    );
+    assert!(told.contains("SLAVEOF NO ONE"), "{told}");
     assert!(stdout(&fencepost(&["demo", "failover", "--full"])).contains("+odown"));
 }
 

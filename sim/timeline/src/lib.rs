@@ -1,4 +1,4 @@
-//! Puts one run into words: the timeline for a terminal, and the sentences that all formats share.
+//! Puts one run into words: its story, the explanation and the timeline for a terminal, and the sentences that all formats share.
 //!
 //! The crate needs neither threads nor HTML, so the first look compiles soon.
 
@@ -6,6 +6,7 @@ use fencepost_scenario::{judge, owners, scenario, world};
 
 pub mod describe;
 pub mod evidence;
+pub mod explain;
 pub mod paint;
 pub mod roles;
 pub mod setting;

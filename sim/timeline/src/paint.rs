@@ -68,6 +68,12 @@ impl<W: Write> Painter<'_, W> {
         self.paragraph(&label("level"), level.style(), level.as_str())
     }
 
+    /// Writes a shell command on one line, so that it can be copied.
+    pub fn command(&mut self, name: &str, command: &str) -> fmt::Result {
+        let command: String = command.chars().map(printable).collect();
+        writeln!(self.out, "{}{command}", label(name))
+    }
+
     /// Writes the warnings about settings.
     pub fn warnings(&mut self, warnings: &[String]) -> fmt::Result {
         let style = AnsiColor::Yellow.on_default();

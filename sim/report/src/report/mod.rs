@@ -3,6 +3,7 @@
 //!
 //! | function | format |
 //! |---|---|
+//! | [`explain()`] | the steps with their commands, and the cause, as `fencepost run` prints them |
 //! | [`text()`], [`write_text`] | a timeline for a terminal |
 //! | [`html::page`] | a page for a browser |
 //! | [`json()`] | the outcome as one JSON object |
@@ -45,6 +46,9 @@ mod trace;
 #[cfg(test)]
 pub(crate) use fencepost_timeline::testing;
 use fencepost_timeline::{describe, roles, setting, text};
+
+#[doc(inline)]
+pub use fencepost_timeline::explain::explain;
 
 pub use self::jsonl::jsonl;
 pub use self::operations::operations;

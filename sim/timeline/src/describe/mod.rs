@@ -21,7 +21,7 @@ mod sentence;
 mod state;
 
 pub use self::glyph::Glyph;
-pub use self::sentence::{Sentence, Weight, is_of_record, say};
+pub use self::sentence::{LATE, Sentence, Weight, is_of_record, say};
 pub use fencepost_product::timeline::{Unit, View};
 use std::collections::BTreeSet;
 

@@ -13,9 +13,22 @@ pub const SILENCE: Duration = Duration::from_millis(500);
 /// Chooses lines for at most `max_rows` rows, and returns their indices in order. A row that stands
 /// for the time between two lines counts too. At least one line is chosen, if there is one.
 pub fn choose(lines: &[(Weight, SimTime)], end: SimTime, max_rows: usize) -> Vec<usize> {
+    choose_with(&[], lines, end, max_rows)
+}
+
+/// The same, but only the violations come before the `wanted` lines.
+pub fn choose_with(
+    wanted: &[usize],
+    lines: &[(Weight, SimTime)],
+    end: SimTime,
+    max_rows: usize,
+) -> Vec<usize> {
     let distances = distances(lines);
     let mut order: Vec<usize> = (0..lines.len()).collect();
-    order.order_by_key(|place| (rank(lines[*place].0, distances[*place]), *place));
+    let mut ranks =
+        Vec::from_iter(lines.iter().zip(distances).map(|(line, away)| 2 * rank(line.0, away)));
+    wanted.iter().for_each(|place| ranks[*place] = 1);
+    order.order_by_key(|place| ranks[*place]);
     let mut kept = order.len().min(max_rows);
     loop {
         let mut chosen = order[..kept].to_vec();

@@ -17,17 +17,20 @@ mod sentinels;
 pub mod steps;
 pub mod tokens;
 
+use fencepost_models::note::Note;
 use fencepost_models::shop::Fencing;
 
 use self::focus::Focus;
 use self::machines::Machines;
 use self::steps::Step;
 use crate::roles::Roles;
-use crate::scenario::Outcome;
+use crate::scenario::{Outcome, Scenario};
 
 pub struct Story<'o> {
     pub focus: Focus<'o>,
     pub steps: Vec<Step>,
+    /// The faults up to its end for which the story has no room.
+    pub other_faults: Vec<Step>,
 }
 
 impl<'o> Story<'o> {
@@ -45,6 +48,27 @@ impl<'o> Story<'o> {
     fn about(focus: Focus<'o>, outcome: &'o Outcome, fencing: Fencing) -> Self {
         let roles = Roles::of(&outcome.run.history);
         let all = events::all(outcome, &focus, Machines::new(outcome, &roles, fencing));
-        Self { focus, steps: steps::choose(all) }
+        let mut steps = steps::choose(&all);
+        let is_other =
+            |it: &Step| it.fault.is_some() && steps.iter().all(|step| step.fault != it.fault);
+        let other_faults = all.into_iter().filter(is_other).collect();
+        end_with_panic(&mut steps, outcome);
+        Self { focus, steps, other_faults }
+    }
+}
+
+fn end_with_panic(steps: &mut Vec<Step>, outcome: &Outcome) {
+    if let Some(panic) = outcome.verdict.first(Scenario::PANIC)
+        && let Some(mut last) = steps.pop()
+    {
+        // A panic drops the client's guard, which then looks like work that the client has given up.
+        let history = &outcome.run.history;
+        let note = |record| history.note_of(history.record(record)?);
+        steps.retain(|it| {
+            it.at < panic.at || !matches!(note(it.record), Some(Note::Abandoned { .. }))
+        });
+        last.text =
+            format!("The code panics at {}", panic.detail.lines().next().unwrap_or_default());
+        steps.push(last);
     }
 }

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::focus::Focus;
 use crate::world::SimTime;
-use crate::world::history::{History, RecordId};
+use crate::world::history::{FaultId, History, RecordId};
 
 /// Details fill a story up to this length. The steps on which its end rests can make it longer.
 const USUAL_STEPS: usize = 12;
@@ -78,10 +78,16 @@ pub struct Step {
     /// The records of earlier steps without which this one makes no sense, such as the pause before a waking.
     #[serde(skip)]
     pub rests_on: Vec<RecordId>,
+    /// The client whose request for the lock, or release of it, the step tells.
+    #[serde(skip)]
+    pub actor: Option<NodeId>,
+    /// The fault that strikes in this step.
+    #[serde(skip)]
+    pub fault: Option<FaultId>,
 }
 
 /// Chooses from the result backwards. Each step brings the steps on which it rests.
-pub fn choose(all: Vec<Step>) -> Vec<Step> {
+pub fn choose(all: &[Step]) -> Vec<Step> {
     let mut topics = std::collections::BTreeSet::new();
     let mut by_need = Vec::from_iter((0..all.len()).rev());
     by_need.retain(|it| all[*it].topic.is_none_or(|topic| topics.insert(topic)));
@@ -89,7 +95,7 @@ pub fn choose(all: Vec<Step>) -> Vec<Step> {
     let mut chosen = Vec::new();
     for place in by_need {
         let before = chosen.len();
-        add_with_causes(&all, place, &mut chosen);
+        add_with_causes(all, place, &mut chosen);
         if all[place].need > Need::Cause && chosen.len() > USUAL_STEPS {
             chosen.truncate(before);
         }

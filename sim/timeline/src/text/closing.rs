@@ -13,7 +13,7 @@ use crate::describe::Glyph;
 use crate::evidence::{Untested, good_news};
 use crate::judge::{Books, Level, Violation};
 use crate::paint::Styled as _;
-use crate::paint::{Painter, label, printable, verdict_style};
+use crate::paint::{Painter, label, verdict_style};
 use crate::scenario::{Outcome, Recipe, Scenario};
 use crate::words;
 use crate::world::FaultOutcome;
@@ -71,6 +71,42 @@ pub fn verdict<W: Write>(
     outcome: &Outcome,
 ) -> fmt::Result {
     let violations = &outcome.verdict.violations;
+    let level = result(painter, scenario, outcome)?;
+    for kind in outcome.verdict.kinds() {
+        let of_kind: Vec<&Violation> = violations.iter().filter(|one| one.kind == kind).collect();
+        let Some(first) = of_kind.first() else { continue };
+        let times = match of_kind.len() {
+            1 => format!("once, at {}", first.at),
+            number => format!("{number} times, first at {}", first.at),
+        };
+        painter.paragraph(
+            &label(""),
+            Level::of([kind]).style().bold(),
+            &format!("✖ {kind}: {times}"),
+        )?;
+        painter.paragraph(&format!("{}  ", label("")), Style::new(), &first.detail)?;
+    }
+    measures(painter, scenario, outcome, level)?;
+    waits(painter, outcome)?;
+    faults(painter, outcome)
+}
+
+/// Writes the lines of the verdict that scripts read.
+pub fn short_verdict<W: Write>(
+    painter: &mut Painter<'_, W>,
+    scenario: &Scenario,
+    outcome: &Outcome,
+) -> fmt::Result {
+    let level = result(painter, scenario, outcome)?;
+    measures(painter, scenario, outcome, level)?;
+    digest(painter, outcome)
+}
+
+fn result<W: Write>(
+    painter: &mut Painter<'_, W>,
+    scenario: &Scenario,
+    outcome: &Outcome,
+) -> Result<Level, fmt::Error> {
     let (is_expected, level) =
         (scenario.is_met_by(&outcome.verdict), crate::evidence::level_of(scenario, outcome));
     let Books { sold, fenced_off, .. } = outcome.verdict.books;
@@ -95,28 +131,23 @@ pub fn verdict<W: Write>(
     };
     let (remark, style) = (remark.unwrap_or_default(), verdict_style(level, is_expected));
     painter.paragraph(&label("result"), style, &format!("{found}{expectation}{remark}"))?;
-    for kind in outcome.verdict.kinds() {
-        let of_kind: Vec<&Violation> = violations.iter().filter(|one| one.kind == kind).collect();
-        let Some(first) = of_kind.first() else { continue };
-        let times = match of_kind.len() {
-            1 => format!("once, at {}", first.at),
-            number => format!("{number} times, first at {}", first.at),
-        };
-        painter.paragraph(
-            &label(""),
-            Level::of([kind]).style().bold(),
-            &format!("✖ {kind}: {times}"),
-        )?;
-        painter.paragraph(&format!("{}  ", label("")), Style::new(), &first.detail)?;
-    }
+    Ok(level)
+}
+
+fn measures<W: Write>(
+    painter: &mut Painter<'_, W>,
+    scenario: &Scenario,
+    outcome: &Outcome,
+    level: Level,
+) -> fmt::Result {
     painter.level(level)?;
     for unjudged in &outcome.verdict.unjudged {
         let text = format!("{}: {}", unjudged.kind, unjudged.reason);
         painter.paragraph(&label("unjudged"), Style::new().dimmed(), &text)?;
     }
     painter.warnings(&scenario.misplaced_settings())?;
-    books(painter, outcome)?;
-    faults(painter, outcome)
+    painter.paragraph(&label("books"), Style::new(), &books_line(outcome))?;
+    painter.paragraph(&label("holders"), Style::new(), &holders_line(outcome))
 }
 
 /// Says that some of the scenario's own faults did nothing: what the run shows is not their doing.
@@ -138,9 +169,7 @@ fn why_untested(scenario: &Scenario, untested: Untested) -> String {
     format!(", but {why}")
 }
 
-fn books<W: Write>(painter: &mut Painter<'_, W>, outcome: &Outcome) -> fmt::Result {
-    painter.paragraph(&label("books"), Style::new(), &books_line(outcome))?;
-    painter.paragraph(&label("holders"), Style::new(), &holders_line(outcome))?;
+fn waits<W: Write>(painter: &mut Painter<'_, W>, outcome: &Outcome) -> fmt::Result {
     for (number, line) in waits_lines(outcome).iter().enumerate() {
         let label = label(if number == 0 { "waits" } else { "" });
         painter.paragraph(&label, Style::new(), line)?;
@@ -263,8 +292,10 @@ pub fn replay<W: Write>(
         run.seed,
     );
     painter.paragraph(&label("run"), Style::new(), &line)?;
-    painter.paragraph(&label("digest"), Style::new(), &run.history.digest().to_string())?;
-    let Some(command) = command else { return Ok(()) };
-    let command: String = command.chars().map(printable).collect();
-    painter.plain(&format!("{}{command}\n", label("replay")))
+    digest(painter, outcome)?;
+    command.map_or(Ok(()), |it| painter.command("replay", it))
+}
+
+fn digest<W: Write>(painter: &mut Painter<'_, W>, outcome: &Outcome) -> fmt::Result {
+    painter.paragraph(&label("digest"), Style::new(), &outcome.run.history.digest().to_string())
 }

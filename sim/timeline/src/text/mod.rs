@@ -6,7 +6,7 @@
 //! closing    legend, verdict, replay
 //! ```
 
-mod closing;
+pub(crate) mod closing;
 mod lanes;
 #[doc(hidden)]
 pub mod parts;
@@ -18,6 +18,7 @@ use std::fmt::{self, Write};
 
 use anstyle::Style;
 use fencepost_models::lean::VecSet;
+use fencepost_product::timeline::sentence;
 
 use crate::paint::Styled as _;
 
@@ -31,6 +32,8 @@ use super::setting::setting;
 use crate::judge::Level;
 use crate::paint::{PAGE_WIDTH, Painter, wrap};
 use crate::scenario::{Outcome, Scenario};
+use crate::story::Story;
+use crate::story::steps::{Need, Step};
 use crate::world::SimTime;
 use crate::world::history::{Event, Record};
 
@@ -50,7 +53,7 @@ pub struct TextOptions<'a> {
 }
 
 /// There is no room for lanes and words in less.
-const LEAST_WIDTH: usize = 72;
+pub(crate) const LEAST_WIDTH: usize = 72;
 
 impl Default for TextOptions<'_> {
     /// Returns options without colour and command, for 60 rows and 100 columns.
@@ -82,7 +85,8 @@ pub fn write_text(
         Painter { out, colour: options.colour, width: options.width.max(LEAST_WIDTH) };
     heading(&mut painter, scenario, outcome)?;
     let roles = Roles::of(&outcome.run.history);
-    let (used, hidden_buyers) = timeline(&mut painter, outcome, &roles, options.max_rows)?;
+    let steps = Story::of(outcome, scenario.fencing()).steps;
+    let (used, hidden_buyers) = timeline(&mut painter, outcome, &roles, &steps, options.max_rows)?;
     closing::legend(&mut painter, &used, hidden_buyers, roles.has_threads)?;
     painter.end_line()?;
     closing::verdict(&mut painter, scenario, outcome)?;
@@ -108,15 +112,17 @@ fn timeline<W: Write>(
     painter: &mut Painter<'_, W>,
     outcome: &Outcome,
     roles: &Roles,
+    steps: &[Step],
     max_rows: usize,
 ) -> Result<(VecSet<Glyph>, usize), fmt::Error> {
     let end = SimTime::after(outcome.run.simulated).max(outcome.run.history.end());
-    let mut lines = Vec::new();
-    walk(outcome, roles, |_, _, record, sentences| {
+    let (mut lines, mut of_story) = (Vec::new(), Vec::new());
+    walk_with_steps(outcome, roles, steps, &mut |_, record, sentences, told| {
+        of_story.extend(lines.len()..lines.len() + told);
         lines.extend(sentences.iter().map(|said| (said.weight, record.at)));
         fmt::Result::Ok(())
     })?;
-    let chosen = select::choose(&lines, end, max_rows);
+    let chosen = select::choose_with(&of_story, &lines, end, max_rows);
     let mut chosen = chosen.into_iter().peekable();
 
     let columns = Columns::new(outcome, roles, painter.width);
@@ -127,7 +133,7 @@ fn timeline<W: Write>(
     let mut rows = Rows { painter, columns, used: VecSet::new(), last, lanes, violation };
     let mut unsaid = Unsaid::default();
     let mut line = 0;
-    walk(outcome, roles, |state, _, record, sentences| {
+    walk_with_steps(outcome, roles, steps, &mut |state, record, sentences, _| {
         if !sentences.iter().any(super::describe::is_of_record) {
             unsaid.pass_over(state, record);
         }
@@ -148,6 +154,38 @@ fn timeline<W: Write>(
     })?;
     rows.gap(end, &unsaid)?;
     Ok((rows.used, rows.columns.hidden_buyers))
+}
+
+/// Gets a record with its sentences, and how many of the first ones tell a step of the story.
+type Visit<'v> = &'v mut dyn FnMut(&State<'_>, &Record, &[Sentence], usize) -> fmt::Result;
+
+/// A step whose record has no sentence in the timeline brings its own.
+fn walk_with_steps(
+    outcome: &Outcome,
+    roles: &Roles,
+    steps: &[Step],
+    visit: Visit<'_>,
+) -> fmt::Result {
+    // The violation has a line already, and a run without any other step has nothing to keep.
+    let mut steps =
+        steps.iter().filter(|it| it.need != Need::Result || !it.arrows.is_empty()).peekable();
+    walk(outcome, roles, |state, id, record, sentences| {
+        if steps.peek().is_none_or(|it| it.record > id) {
+            return visit(state, record, sentences, 0);
+        }
+        let said = sentences.iter().take_while(|it| super::describe::is_of_record(it)).count();
+        let due = std::iter::from_fn(|| steps.next_if(|it| it.record <= id)).skip(said);
+        let own =
+            Vec::from_iter(due.map(|it| {
+                sentence(Weight::Ordinary, None, it.text.trim_end_matches('.').to_owned())
+            }));
+        visit(
+            state,
+            record,
+            &[&sentences[..said], &own, &sentences[said..]].concat(),
+            said + own.len(),
+        )
+    })
 }
 
 /// The rows of the timeline, one under the other.

@@ -13,8 +13,13 @@ pub fn write_timeline<W: Write>(
 ) -> fmt::Result {
     painter.width = painter.width.max(super::LEAST_WIDTH);
     let roles = Roles::of(&outcome.run.history);
-    let (used, hidden_buyers) =
-        timeline(painter, outcome, &roles, max_rows.unwrap_or(TextOptions::default().max_rows))?;
+    let (used, hidden_buyers) = timeline(
+        painter,
+        outcome,
+        &roles,
+        &[],
+        max_rows.unwrap_or(TextOptions::default().max_rows),
+    )?;
     closing::legend(painter, &used, hidden_buyers, roles.has_threads)
 }
 

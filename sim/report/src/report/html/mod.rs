@@ -46,6 +46,8 @@ mod spans;
 #[cfg(test)]
 mod tests;
 
+use fencepost_timeline::explain::Explanation;
+use fencepost_timeline::story::Story;
 use maud::{Markup, PreEscaped, html};
 
 pub use self::claim::claim;
@@ -147,9 +149,11 @@ impl Besides {
 /// page takes at most 10 MB.
 pub fn page(shown: &Shown<'_>) -> String {
     let headline = headline(shown.scenario, shown.outcome);
+    let story = Story::of(shown.outcome, shown.scenario.fencing());
+    let explanation = Explanation::of_story(shown.scenario, shown.outcome, story).text();
     let body = html! {
         h1 data-level=(crate::hunt::level_of(shown.scenario, shown.outcome)) { (prose(&headline)) }
-        (section(1, shown))
+        (section(1, shown, Some(&explanation)))
         (legend::legend())
     };
     document(&format!("{} · {}", claim(shown.outcome), shown.scenario.title), &body)
@@ -159,7 +163,7 @@ pub fn page(shown: &Shown<'_>) -> String {
 #[doc(hidden)]
 pub fn sections(shown: &[Shown<'_>]) -> Markup {
     html! {
-        @for (number, shown) in (1..).zip(shown) { (section(number, shown)) }
+        @for (number, shown) in (1..).zip(shown) { (section(number, shown, None)) }
         (legend::legend())
     }
 }

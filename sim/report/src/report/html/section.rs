@@ -152,8 +152,8 @@ fn size(data: &impl Serialize) -> usize {
     counter.0
 }
 
-/// Returns the section with this number.
-pub fn section(number: usize, shown: &Shown<'_>) -> Markup {
+/// Returns the section with this number. That of a lesson has no explanation, and hides each step until the reader has seen it.
+pub fn section(number: usize, shown: &Shown<'_>, explanation: Option<&str>) -> Markup {
     let Shown { scenario, outcome, beside, .. } = *shown;
     let id = format!("run{number}");
     let (mut data, part) = SectionData::alone(scenario, outcome);
@@ -172,7 +172,7 @@ pub fn section(number: usize, shown: &Shown<'_>) -> Markup {
     }
     data.curve = shown.curve.map(|curve| CurveData::of(curve, part));
     html! {
-        section class="run" id=(id) aria-label=(scenario.title) {
+        section class="run" id=(id) aria-label=(scenario.title) data-told[explanation.is_some()] {
             h2 { (scenario.title) }
             p class="setting" { (setting(scenario, outcome.run.seed)) }
             @for warning in scenario.misplaced_settings() { p class="warning" { "Warning: " (prose(&warning)) } }
@@ -181,6 +181,7 @@ pub fn section(number: usize, shown: &Shown<'_>) -> Markup {
             (legend::key())
             div class="player" { noscript { p class="dim" { "The diagram needs JavaScript. The list below does not." } } }
             @if let Some(said) = data.left_out(part) { (left_out(&said, outcome.run.seed, shown.replay)) }
+            @if let Some(text) = explanation { pre { (text.trim_end()) } }
             @if !scenario.explain.is_empty() { p { (prose(&scenario.explain)) } }
             (facts(scenario, outcome, shown.replay))
             @if let Some(beside) = beside { (describe_comparison(beside, data.parting.as_ref())) }

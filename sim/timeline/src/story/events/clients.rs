@@ -107,11 +107,16 @@ impl Teller<'_, '_> {
                 let is_kept = !self.machines.grantors(client).is_empty()
                     || self.machines.state.roles.servers.is_empty();
                 // The release of a lost lock changes nothing, and a commit is a release and an order at once.
-                if !is_kept || is_early && self.machines.state.roles.store.is_none() {
+                // In a run that holds, it is why the next holder is alone.
+                let is_handover = self.machines.outcome.verdict.violations.is_empty()
+                    && self.focus.turns.iter().any(|it| it.began > Some(id));
+                if !is_kept && !is_handover || is_early && self.machines.state.roles.store.is_none()
+                {
                     return;
                 }
                 let (need, when) = match is_early {
                     true => (Need::Cause, " before the store has its order"),
+                    false if is_handover => (Need::Cause, ""),
                     false => (Need::Aside, ""),
                 };
                 let (servers, fate, but) = match self.stranded_release() {

@@ -91,12 +91,25 @@ impl Teller<'_, '_> {
                     side(&groups.other)
                 )
             }
+            (Action::Delay { groups, by }, length) => {
+                let lasting = length.map(|it| format!("for {}, ", spaced(it))).unwrap_or_default();
+                let other = if groups.other.is_empty() {
+                    "all other nodes".to_owned()
+                } else {
+                    list(&groups.other)
+                };
+                format!(
+                    "{lasting}messages between {} and {other} take {} longer",
+                    list(&groups.one),
+                    spaced(*by)
+                )
+            }
             _ => clause(fault),
         };
         self.faults.push((id, self.id));
         let about = Vec::from_iter(self.sides(id).concat().into_iter().map(|it| self.spot(it)));
         let step = self.add(self.need_of(id), &text);
-        step.tone = Tone::Fault;
+        (step.tone, step.fault) = (Tone::Fault, Some(id));
         if about.len() <= 3 {
             step.about.extend(about);
         }
@@ -179,6 +192,6 @@ impl Teller<'_, '_> {
         );
         let need = fault.map_or(Need::Cause, |it| self.need_of(it));
         let step = self.add(need, &format!("the network delays the {what} from {from} to {to}"));
-        (step.tone, step.arrows) = (Tone::Fault, vec![held]);
+        (step.tone, step.arrows, step.fault) = (Tone::Fault, vec![held], fault);
     }
 }

@@ -6,6 +6,7 @@ mod majority;
 mod queue;
 mod sentinels;
 mod servers;
+mod unheard;
 
 use fencepost_models::lean::VecMap;
 use fencepost_models::machine::NodeId;
@@ -163,21 +164,34 @@ impl<'o> Teller<'_, 'o> {
     }
 
     /// Begins a sentence about a lock that a server has for a client which does not use it.
-    fn kept_lock(&self) -> String {
+    fn kept_lock(&mut self) -> String {
         let state = &self.machines.state;
-        let kept = state.roles.servers.iter().find_map(|server| {
-            let owner = state.owners.owner(self.machines.grants(*server).first()?)?;
-            let (server, whose) = (self.name(*server), self.name(owner));
-            (!self.believes(owner)).then(|| {
-                format!("{server} keeps the lock for {whose}, which does not use it, and ")
-            })
+        let kept = state.roles.servers.iter().filter_map(|server| {
+            let grant = *self.machines.grants(*server).first()?;
+            let owner = state.owners.owner(&grant).filter(|it| !self.believes(*it))?;
+            Some((self.name(*server), owner, grant))
         });
-        kept.unwrap_or_default()
+        // A waiter can have some of the independent servers for a moment, so the oldest grant counts.
+        let kept = Vec::from_iter(kept);
+        let oldest = kept.iter().min_by_key(|it| it.2.granted).map(|it| it.1);
+        let Some((server, owner, grant)) = kept.into_iter().find(|it| Some(it.1) == oldest) else {
+            return String::new();
+        };
+        if self
+            .focus
+            .violation
+            .is_some_and(|it| it.kind == ViolationKind::StuckLock && grant.granted < it.record)
+        {
+            self.kept_grant(owner, &grant);
+        }
+        format!("{server} keeps the lock for {}, which does not use it, and ", self.name(owner))
     }
 
     fn add(&mut self, need: Need, text: &str) -> &mut Step {
         let names = &self.machines.state.history().nodes;
         let has_name = names.iter().any(|it| text.split([' ', ':']).next() == Some(it));
+        let note = self.machines.state.history().note_of(self.record);
+        let is_action = matches!(note, Some(Note::Acquired { .. } | Note::Releasing { .. }));
         let place = self.steps.len();
         self.steps.push(Step {
             record: self.id,
@@ -190,6 +204,8 @@ impl<'o> Teller<'_, 'o> {
             is_expiry: false,
             topic: None,
             rests_on: Vec::from_iter(self.fault_behind()),
+            actor: is_action.then_some(self.record.node),
+            fault: None,
         });
         &mut self.steps[place]
     }

@@ -40,6 +40,7 @@ impl Teller<'_, '_> {
         );
         let step = self.add(Need::Detail, &text);
         (step.about, step.arrows, step.topic) = (vec![Spot::Node(client)], arrows, Some(topic));
+        step.actor = Some(client);
     }
 
     /// The acknowledgements for which the leader has waited. A single server needs none.
@@ -58,7 +59,7 @@ impl Teller<'_, '_> {
         );
         let step = self.add(Need::Cause, &text);
         step.arrows = arrows_to(leader, &followers, "stored", Fate::Arrives);
-        step.topic = Some(("quorum", first));
+        (step.topic, step.actor) = (Some(("quorum", first)), Some(client));
     }
 
     /// Returns the words for a grant by the queue of this leader.
@@ -150,7 +151,8 @@ impl Teller<'_, '_> {
     /// Returns the server that misses the heartbeats of a client. A client that runs may still reach its own server.
     pub(super) fn listener(&self, silent: NodeId) -> NodeId {
         let is_stopped = self.machines.state.failure(silent).is_some();
-        self.heard.get(&silent).filter(|_| is_stopped).map_or(self.record.node, |it| it.0)
+        let listens = |it: &&(NodeId, _)| is_stopped && self.machines.state.failure(it.0).is_none();
+        self.heard.get(&silent).filter(listens).map_or(self.record.node, |it| it.0)
     }
 
     /// Returns the missing heartbeat of a client, and those that the other clients have sent since its last one.

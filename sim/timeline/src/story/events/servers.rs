@@ -301,10 +301,13 @@ impl Teller<'_, '_> {
             arrows_to(server, rival.as_slice(), "remove", Fate::Arrives)
         };
         // A fault has delayed the request that removes the lock.
-        let faults =
+        let mut causes =
             self.faults_so_far(&|sides| remover.is_some_and(|it| sides.concat().contains(&it)));
+        if lost.end == End::Expired && !is_known && !is_copy_of_earlier {
+            causes.extend(self.late_grant(owner, &lost.grant));
+        }
         let step = self.add(if is_known { Need::Aside } else { Need::Turn }, &(text + &unaware));
-        step.rests_on = faults;
+        step.rests_on = causes;
         (step.about, step.topic, step.tone) = (about, topic, Tone::Fault);
         (step.arrows, step.is_expiry) =
             (arrows, matches!(lost.end, End::Expired | End::SessionExpired));

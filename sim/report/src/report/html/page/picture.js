@@ -92,8 +92,8 @@ class Picture {
     this.sentence.textContent = text;
     this.sentence.dataset.tone = tone;
     this.count.textContent = `step ${step + 1} of ${this.steps.length}, at ${seconds(at, 2)}`;
-    // The list does not tell what the reader has not seen yet.
-    this.reached = Math.max(this.reached, step);
+    // A lesson does not tell what the reader has not seen yet.
+    this.reached = this.root.closest("[data-told]") ? this.steps.length : Math.max(this.reached, step);
     [...this.list.children].forEach((item, place) => {
       item.setAttribute("aria-current", place === step);
       item.classList.toggle("ahead", place > this.reached);

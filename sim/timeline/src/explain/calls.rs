@@ -1,0 +1,221 @@
+//! Words a call: one exchange, or the same request to several independent servers.
+
+use fencepost_models::lean::Order as _;
+use fencepost_models::machine::{CloseReason, NodeId};
+use fencepost_models::message::Message;
+use fencepost_product::log::{Meaning, joined};
+
+use super::exchanges::{Exchange, logged};
+use super::names::shape;
+use super::{LATE, Run, is_late};
+use crate::world::history::RecordId;
+use crate::world::replay::Detail;
+
+/// A longer script shows only what it has changed.
+const MOST_COMMANDS: usize = 3;
+
+/// It has at least one exchange.
+pub struct Call<'r>(pub Vec<&'r Exchange<'r>>);
+
+impl<'r> Call<'r> {
+    pub fn first(&self) -> &'r Exchange<'r> {
+        self.0[0]
+    }
+
+    pub fn place(&self) -> RecordId {
+        self.0.iter().filter_map(|it| it.arrived).min().unwrap_or(self.first().sent)
+    }
+
+    pub fn has_changed(&self) -> bool {
+        self.0.iter().any(|it| it.has_changed())
+    }
+}
+
+impl<'r> Run<'r> {
+    /// Returns all calls in the order in which they were sent, without the routine that went well.
+    pub fn calls(&self) -> Vec<Call<'r>> {
+        let mut calls: Vec<Call<'r>> = Vec::new();
+        // The last calls of each client. A server that needs the source of a script gets it in between.
+        let mut recent = vec![[None; 2]; self.history.nodes.len()];
+        let is_delayed =
+            |it: &Exchange<'_>| it.arrived.is_some_and(|at| is_late(self.history, it.sent, at));
+        for exchange in self.exchanges.all.iter().filter(|it| self.is_worth_a_line(it)) {
+            let recent = &mut recent[usize::from(exchange.client.0)];
+            let belongs_to = |place: &usize| {
+                let (call, first) = (&calls[*place], calls[*place].first());
+                self.is_majority
+                    && first.arguments() == exchange.arguments()
+                    && call.0.iter().all(|it| it.server != exchange.server)
+                    && !is_late(self.history, first.sent, exchange.sent)
+                    && is_delayed(first) == is_delayed(exchange)
+            };
+            match recent.iter().flatten().copied().find(belongs_to) {
+                Some(place) => calls[place].0.push(exchange),
+                None => {
+                    *recent = [Some(calls.len()), recent[0]];
+                    calls.push(Call(vec![exchange]));
+                }
+            }
+        }
+        calls
+    }
+
+    fn is_worth_a_line(&self, it: &Exchange<'_>) -> bool {
+        let is_open =
+            it.received.is_none() && it.closed.is_none() && !(it.is_push() && it.arrived.is_some());
+        let is_just_sent = is_open && self.until < self.at(it.sent) + LATE;
+        let is_hit = it.is_hit(self.history);
+        // In a stall, a client can be stuck in its routine.
+        let is_of_stall = self
+            .stall
+            .as_ref()
+            .is_some_and(|stall| stall.since < it.sent && it.request.meaning == Meaning::Routine);
+        let is_worth = match it.is_ping() {
+            true => is_of_stall && is_hit,
+            false => !it.is_routine() || is_of_stall || is_hit && it.message.is_some(),
+        };
+        // The call to the other servers names this one.
+        let is_named = self.is_majority && self.stall.is_none() && it.message.is_none();
+        is_worth && !is_just_sent && !is_named
+    }
+
+    /// Returns the request, the reply, and what the network did to them.
+    pub fn words(&self, call: &Call<'_>) -> String {
+        let first = call.first();
+        if call.0.len() == 1 {
+            return self.with_request(first, &self.result(first)) + &self.fate(first);
+        }
+        let mut results: Vec<(String, Vec<NodeId>)> = Vec::new();
+        let mut by_server = Vec::from_iter(
+            self.roles
+                .servers
+                .iter()
+                .flat_map(|server| call.0.iter().find(|it| it.server == *server)),
+        );
+        by_server.order_by_key(|it| !it.has_changed());
+        for exchange in &by_server {
+            let result = self.result(exchange);
+            match results.iter_mut().find(|it| shape(&it.0) == shape(&result)) {
+                Some(same) => same.1.push(exchange.server),
+                None => results.push((result, vec![exchange.server])),
+            }
+        }
+        // A script of one command needs it only once.
+        let only =
+            results.first().filter(|it| !it.0.contains("; ")).and_then(|it| it.0.split_once(" → "));
+        let command = only.map(|it| format!("{} → ", it.0)).unwrap_or_default();
+        let results = results.iter().enumerate().map(|(place, (result, on))| {
+            let result = result.strip_prefix(&command).filter(|_| place > 0).unwrap_or(result);
+            format!("{result} on {}", self.names(on))
+        });
+        let mut text =
+            self.with_request(by_server.first().map_or(first, |it| it), &joined(results, "; "));
+        let unconnected = self.unconnected(call);
+        if !unconnected.is_empty() {
+            text += &format!("; no connection to {}", self.names(&unconnected));
+        }
+        let hit = Vec::from_iter(
+            call.0.iter().filter(|it| it.arrived.is_some() && !self.fate(it).is_empty()),
+        );
+        match hit.first() {
+            Some(one) => format!("{text}; {}{}", self.name(one.server), self.fate(one)),
+            None => text,
+        }
+    }
+
+    fn with_request(&self, it: &Exchange<'_>, result: &str) -> String {
+        match it.script {
+            [] if it.is_push() => it.request.text.clone(),
+            [] => format!("{} → {result}", it.request.text),
+            _ => format!("script: {result}"),
+        }
+    }
+
+    fn result(&self, it: &Exchange<'_>) -> String {
+        let reply = match (&it.reply, it.closed) {
+            (Some((reply, _)), _) => &reply.text,
+            (None, Some((_, Some(CloseReason::Refused)))) => "refused",
+            (None, _) => "no reply",
+        };
+        let text = |message| logged(&message).map(|it| it.text).unwrap_or_default();
+        let commands = it.script.iter().filter_map(|it| match &it.1 {
+            Detail::Command { words, reply, has_changed } => {
+                let (command, reply) =
+                    (Message::Redis(words[..].into()), Message::RedisReply(reply.clone()));
+                Some((format!("{} → {}", text(command), text(reply)), *has_changed))
+            }
+            _ => None,
+        });
+        let mut commands = Vec::from_iter(commands);
+        match commands.len() {
+            0 => reply.to_owned(),
+            1..=MOST_COMMANDS => joined(commands.iter().map(|it| &it.0), "; "),
+            _ => {
+                // The first reads of a script that changes nothing say why.
+                match commands.iter().any(|it| it.1) {
+                    true => commands.retain(|it| it.1),
+                    false => commands.truncate(MOST_COMMANDS),
+                }
+                format!("{}; … returns {reply}", joined(commands.iter().map(|it| &it.0), "; "))
+            }
+        }
+    }
+
+    /// Says in brackets what was late or lost.
+    fn fate(&self, it: &Exchange<'_>) -> String {
+        let mut remarks = Vec::new();
+        match it.arrived {
+            Some(at) if is_late(self.history, it.sent, at) => {
+                remarks.push(format!("sent at {}", self.at(it.sent)))
+            }
+            None if it.message.is_some() => remarks.push("not delivered".to_owned()),
+            _ => {}
+        }
+        match (&it.reply, it.received) {
+            (Some(_), None) => remarks.push("the reply is not delivered".to_owned()),
+            (Some((_, sent)), Some(at)) if is_late(self.history, *sent, at) => {
+                remarks.push(format!(
+                    "the client reads the reply of {} only at {}",
+                    self.at(*sent),
+                    self.at(at)
+                ));
+            }
+            (Some((_, sent)), _) if is_late(self.history, it.place(), *sent) => {
+                remarks.push(format!("after {}", self.time_between(it.place(), *sent)));
+            }
+            _ => {}
+        }
+        match it.closed {
+            Some((at, None)) if is_late(self.history, it.sent, at) => {
+                remarks
+                    .push(format!("the client gives up after {}", self.time_between(it.sent, at)));
+            }
+            Some((_, Some(CloseReason::Refused) | None)) | None => {}
+            Some((_, Some(reason))) => remarks.push(format!("connection {reason}")),
+        }
+        if remarks.is_empty() { String::new() } else { format!(" ({})", remarks.join("; ")) }
+    }
+
+    /// Returns the other servers to which the client has last tried to connect in vain.
+    fn unconnected(&self, call: &Call<'_>) -> Vec<NodeId> {
+        let (first, all) = (call.first(), &self.exchanges.all);
+        let earlier = &all[..all.partition_point(|it| it.sent < call.place())];
+        let has_failed = |server: &NodeId| {
+            let last = earlier.iter().rfind(|it| (it.client, it.server) == (first.client, *server));
+            last.is_some_and(|it| it.message.is_none() && it.is_hit(self.history))
+        };
+        let others =
+            self.roles.servers.iter().filter(|it| call.0.iter().all(|one| one.server != **it));
+        others.copied().filter(|_| first.message.is_some()).filter(has_failed).collect()
+    }
+
+    /// Lists nodes: `redis-1, 2, 3`.
+    pub fn names(&self, nodes: &[NodeId]) -> String {
+        let stem = nodes.first().map_or("", |it| self.name(*it).trim_end_matches(char::is_numeric));
+        let short = |(place, node): (usize, &NodeId)| {
+            let name = self.name(*node);
+            name.strip_prefix(stem).filter(|_| place > 0 && stem.ends_with('-')).unwrap_or(name)
+        };
+        joined(nodes.iter().enumerate().map(short), ", ")
+    }
+}

@@ -1,0 +1,80 @@
+//! A story has two turns. Their trouble can come from a third holder, or from a lock that was lost long before.
+
+use fencepost_models::machine::NodeId;
+use fencepost_models::note::Note;
+
+use super::Run;
+use super::facts::Loss;
+use crate::story::focus::Turn;
+use crate::story::steps::Tone;
+use crate::world::history::RecordId;
+
+impl<'r> Run<'r> {
+    /// Adds the turn of each client that holds the lock at a second grant, or whose lock a server keeps in a stall.
+    pub fn add_other_holders(&mut self) {
+        let grants = Vec::from_iter(
+            self.steps
+                .iter()
+                .filter(|it| it.tone == Tone::Bad && it.actor.is_some())
+                .map(|it| it.record),
+        );
+        let kept = self.kept().and_then(|it| self.hold_of(it));
+        for hold in
+            self.holds.iter().filter(|hold| grants.iter().any(|it| hold.stands_at(*it))).chain(kept)
+        {
+            if self.is_in_turn(hold.node, hold.begin) {
+                continue;
+            }
+            let earlier = self.history.notes().take_while(|it| it.0 < hold.begin);
+            let asks = earlier
+                .filter(|it| it.1.node == hold.node && matches!(it.2, Note::Acquiring { .. }));
+            let asked = asks.last().map_or(hold.granted, |it| it.0);
+            let (client, thread, began) = (hold.node, hold.thread, Some(hold.begin));
+            let next = self.history.notes().find(|it| {
+                it.0 > hold.end && it.1.node == client && matches!(it.2, Note::Acquiring { .. })
+            });
+            let until = next.map_or(RecordId(u32::MAX), |it| it.0);
+            self.turns.push(Turn { client, thread, asked, began, ordered: None, until });
+        }
+    }
+
+    /// Returns the losses that no step tells. A client that has lost its lock can remove that of the next holder, and
+    /// so on. The first two links of such a chain show its cause.
+    pub fn earlier_losses(&self) -> Vec<&'r Loss> {
+        let losses = &self.facts.losses;
+        let is_told = |it: &Loss| self.steps.iter().any(|step| step.record == it.record);
+        let rival = |it: &Loss| it.remover.filter(|remover| *remover != it.owner);
+        let before = |it: &&Loss| {
+            let rival = rival(it)?;
+            let last =
+                losses.iter().rfind(|earlier| earlier.record < it.record && earlier.owner == rival);
+            last.filter(|it| it.remover != Some(rival))
+        };
+        let chain = Vec::from_iter(std::iter::successors(
+            losses.iter().find(|it| is_told(it) && rival(it).is_some()),
+            before,
+        ));
+        let others =
+            self.turns.iter().filter(|it| !self.focus.turns.contains(it)).filter_map(|turn| {
+                losses.iter().find(|it| {
+                    it.owner == turn.client
+                        && it.remover.is_none()
+                        && (turn.asked..turn.until).contains(&it.record)
+                })
+            });
+        let mut all = Vec::from_iter(chain.into_iter().rev().take(2));
+        all.extend(Vec::from_iter(
+            others.filter(|it| all.iter().all(|known| known.record != it.record)),
+        ));
+        all.retain(|it| !is_told(it));
+        all
+    }
+
+    /// Returns the record that sent the request behind a change. In an ensemble, the cause of the change is a vote.
+    pub fn request_behind(&self, client: NodeId, change: RecordId) -> Option<RecordId> {
+        let mut own =
+            self.exchanges.all.iter().filter(|it| it.client == client && it.has_changed());
+        own.rfind(|it| it.place() < change && it.reply.as_ref().is_none_or(|it| change < it.1))
+            .map(|it| it.sent)
+    }
+}

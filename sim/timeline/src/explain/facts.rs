@@ -1,0 +1,148 @@
+//! Reads from the notes what the story does not keep: how grants ended, which ones remain, and what nodes reported.
+
+use std::time::Duration;
+
+use fencepost_models::machine::NodeId;
+use fencepost_models::note::{Name, Note};
+
+use super::records_until;
+use crate::describe::{self, Glyph};
+use crate::owners::End;
+use crate::story::machines::{Machines, Rank};
+use crate::world::SimTime;
+use crate::world::history::{Event, RecordId};
+
+/// A server has lost the grant of a client.
+pub struct Loss {
+    pub owner: NodeId,
+    pub server: NodeId,
+    pub record: RecordId,
+    pub end: End,
+    pub granted: RecordId,
+    pub renewed: RecordId,
+    /// The lease that the server had set last.
+    pub lease: Option<Duration>,
+    pub remover: Option<NodeId>,
+    /// Whether the owner was paused or down at that time.
+    pub failure: Option<Glyph>,
+    pub is_partitioned: bool,
+}
+
+/// A grant that a server has at the end.
+pub struct Kept {
+    pub lock: Name,
+    pub owner: NodeId,
+    pub server: NodeId,
+    pub granted: RecordId,
+    pub renewed: RecordId,
+    /// The rest of its lease, on the clock of the server.
+    pub left: Option<Duration>,
+}
+
+/// What a client's library or a server would write into its log.
+pub struct Report {
+    pub node: NodeId,
+    pub record: RecordId,
+    pub kind: &'static str,
+    pub text: String,
+}
+
+#[derive(Default)]
+pub struct Facts {
+    pub losses: Vec<Loss>,
+    pub kept: Vec<Kept>,
+    pub reports: Vec<Report>,
+    /// The servers that only copy another one at the end.
+    pub replicas: Vec<NodeId>,
+    pub has_leader: bool,
+    /// What a lock is on these servers: `key`, `znode` or `lock`.
+    pub noun: &'static str,
+}
+
+impl Facts {
+    pub fn of(mut machines: Machines<'_>, until: SimTime) -> Self {
+        let (history, roles) = (&machines.outcome.run.history, machines.state.roles);
+        let mut facts = Self { noun: "lock", ..Self::default() };
+        for (id, record) in records_until(history, until) {
+            if matches!(record.event, Event::Sent(_) | Event::Delivered(_) | Event::TimerFired) {
+                continue;
+            }
+            let note = history.note_of(record);
+            if let Some(note) = note.filter(|it| is_report(it))
+                && let Some(said) = describe::say(&machines.state, id, record)
+            {
+                let (kind, text) = (note.kind(), said.lasting().to_owned());
+                facts.reports.push(Report { node: record.node, record: id, kind, text });
+            }
+            machines.apply(id, record);
+            match note {
+                None => continue,
+                Some(Note::KeySet { .. }) => facts.noun = "key",
+                Some(Note::ZnodeCreated { .. }) => facts.noun = "znode",
+                Some(_) => {}
+            }
+            let (state, server) = (&machines.state, record.node);
+            for lost in
+                state.owners.lost().iter().filter(|_| machines.rank(server) != Some(Rank::Replica))
+            {
+                let Some(owner) = state.owners.owner(&lost.grant) else { continue };
+                facts.losses.push(Loss {
+                    owner,
+                    server,
+                    record: id,
+                    end: lost.end,
+                    granted: lost.grant.granted,
+                    renewed: lost.grant.said,
+                    lease: machines.leases.get(&server).copied(),
+                    remover: state
+                        .owners
+                        .remover(record, lost)
+                        .and_then(|it| state.owners.client(it)),
+                    failure: state.failure(owner),
+                    is_partitioned: state.is_cut(owner, server),
+                });
+            }
+        }
+        for &server in &roles.servers {
+            let rank = machines.rank(server);
+            facts.has_leader |= matches!(rank, Some(Rank::Leader | Rank::Follower));
+            if rank == Some(Rank::Replica) {
+                facts.replicas.push(server);
+                continue;
+            }
+            for lock in &roles.locks {
+                facts.kept.extend(machines.grants_of_lock(server, lock).iter().filter_map(|it| {
+                    let (owner, left) =
+                        (machines.state.owners.owner(it)?, machines.lease_left(server, it, until));
+                    Some(Kept {
+                        lock: lock.clone(),
+                        owner,
+                        server,
+                        granted: it.granted,
+                        renewed: it.said,
+                        left,
+                    })
+                }));
+            }
+        }
+        facts
+    }
+}
+
+const fn is_report(note: &Note) -> bool {
+    matches!(
+        note,
+        Note::LockLost { .. }
+            | Note::Released { .. }
+            | Note::Abandoned { .. }
+            | Note::GaveUp { .. }
+            | Note::RequestResent { .. }
+            | Note::LeaseChecked { .. }
+            | Note::LeaseOver { .. }
+            | Note::JobSkipped { .. }
+            | Note::Remark { .. }
+            | Note::Event { .. }
+            | Note::Cluster { .. }
+            | Note::PostgreSql { .. }
+    )
+}

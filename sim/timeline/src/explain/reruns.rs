@@ -1,0 +1,137 @@
+//! Runs the same seed again: with a fencing token, and without each of its faults.
+
+use std::time::Duration;
+
+use fencepost_models::shop::Fencing;
+
+use crate::judge::{Violation, ViolationKind};
+use crate::scenario::{Outcome, Scenario, TokenFrom};
+use crate::words::{count, list};
+use crate::world::history::FaultId;
+use crate::world::logging;
+
+/// The further runs of one report have at most this many events together, which take some seconds.
+pub const MOST_EVENTS: u64 = 3_000_000;
+
+/// A violation of the same clients within this time is the same failure.
+const SAME_TIME: Duration = Duration::from_secs(1);
+
+pub struct Reruns<'r> {
+    pub scenario: &'r Scenario,
+    pub outcome: &'r Outcome,
+    pub events_left: u64,
+}
+
+impl Reruns<'_> {
+    /// The error says why there is no run.
+    fn run(&mut self, mut scenario: Scenario) -> Result<Outcome, String> {
+        let too_long = || format!("the further runs would have more than {MOST_EVENTS} events");
+        if self.outcome.is_continuation() {
+            return Err("a continuation belongs to the unchanged scenario".to_owned());
+        }
+        if self.outcome.run.events > self.events_left {
+            return Err(too_long());
+        }
+        scenario.limits.events = scenario.limits.events.min(self.events_left);
+        let (seed, has_own_code) = (self.outcome.run.seed, scenario.has_own_code());
+        let run = || if has_own_code { scenario.run_until_panic(seed) } else { scenario.run(seed) };
+        let outcome = logging::muted(true, run);
+        let used = outcome.as_ref().map_or(scenario.limits.events, |it| it.run.events);
+        self.events_left = self.events_left.saturating_sub(used);
+        outcome.map_err(|it| it.to_string())
+    }
+
+    /// Says what the seed does with the store's token, if it oversells without any.
+    pub fn token(&mut self) -> Option<String> {
+        if self.scenario.fencing() != Fencing::Off || self.outcome.verdict.books.oversold() == 0 {
+            return None;
+        }
+        if let Some(reason) = self.scenario.why_no_claims() {
+            return Some(format!("Not tried: {reason}."));
+        }
+        let verdict = match self.run(self.scenario.clone().with_token(TokenFrom::Store)) {
+            Ok(it) => it.verdict,
+            Err(reason) => return Some(format!("Not tried: {reason}.")),
+        };
+        let (books, unjudged) = (verdict.books, verdict.why_unjudged(ViolationKind::Oversell));
+        let refused = count(books.fenced_off, "request", "requests");
+        let result = match (books.oversold(), unjudged) {
+            (pieces @ 1.., _) => format!("still oversells {}", count(pieces, "piece", "pieces")),
+            _ if verdict.first(ViolationKind::Oversell).is_some() => {
+                "still loses count of the stock".to_owned()
+            }
+            _ if books.sold == 0 => format!("sells nothing, and the store refuses {refused}"),
+            (_, Some(reason)) => format!("is not judged: {reason}"),
+            _ if books.fenced_off == 0 => {
+                "takes another course, which does not test the token".to_owned()
+            }
+            _ => format!("oversells nothing: the store refuses {refused}"),
+        };
+        Some(format!("With shop.token_from=store, this seed {result}."))
+    }
+
+    /// Returns the faults that a failure does not need, and a sentence about the others.
+    ///
+    /// Each removal stays if the failure does, because two faults can stand in for each other. A fault that remains
+    /// may only shift the timing, so the sentence does not call it the cause.
+    pub fn faults(
+        &mut self,
+        violation: &Violation,
+        until: crate::world::SimTime,
+    ) -> Option<(Vec<FaultId>, String)> {
+        let (faults, plan) = (&self.outcome.run.faults, &self.outcome.plan);
+        let has_struck =
+            |it: &usize| faults[*it].fired && faults[*it].began_at.is_some_and(|it| it <= until);
+        let struck = Vec::from_iter((0..faults.len()).filter(has_struck));
+        if struck.len() < 2 {
+            return None;
+        }
+        let is_same = |it: &Violation| {
+            (it.kind, &it.nodes) == (violation.kind, &violation.nodes)
+                && (it.kind.row().is_late
+                    || it.at.elapsed().abs_diff(violation.at.elapsed()) <= SAME_TIME)
+        };
+        let mut needless: Vec<usize> = Vec::new();
+        let ids = |places: &[usize]| places.iter().map(|it| FaultId(*it as u32)).collect();
+        for (tried, &place) in struck.iter().enumerate() {
+            let mut without = self.scenario.clone();
+            without.draw_no_faults();
+            let kept =
+                plan.iter().enumerate().filter(|it| it.0 != place && !needless.contains(&it.0));
+            without.faults = kept.map(|it| it.1.clone()).collect();
+            without.duration = without.duration.max(self.outcome.run.simulated);
+            match self.run(without) {
+                Ok(it) if it.verdict.violations.iter().any(is_same) => needless.push(place),
+                Ok(_) => {}
+                Err(reason) => {
+                    let (rest, all) = (struck.len() - tried, struck.len());
+                    return Some((
+                        ids(&needless),
+                        format!(
+                            "The seed has not run without {rest} of its {all} faults: {reason}."
+                        ),
+                    ));
+                }
+            }
+        }
+        let needed = struck.iter().filter(|it| !needless.contains(it));
+        let needed = Vec::from_iter(needed.map(|it| faults[*it].fault.kind().to_string()));
+        let text = match (needed.len(), struck.len()) {
+            (0, all) => format!("This seed fails in the same way without its {all} faults."),
+            (2, 2) => {
+                "This seed needs both: without either, it does not fail in this way.".to_owned()
+            }
+            (some, all) if some == all => {
+                format!("This seed needs all {all}: without any one, it does not fail in this way.")
+            }
+            (some, all) => {
+                let are = if some == 1 { "is" } else { "are" };
+                format!(
+                    "{some} of {all} {are} enough: this seed fails in the same way with the {} alone.",
+                    list(&needed)
+                )
+            }
+        };
+        Some((ids(&needless), text))
+    }
+}

@@ -1,0 +1,312 @@
+//! The closing argument: how the first holder lost the lock, and which read its rival made stale. Each sentence
+//! states what the history has. Where that is no cause, there is no sentence.
+
+use fencepost_models::lean::Order as _;
+use fencepost_models::machine::NodeId;
+use fencepost_models::note::Note;
+use fencepost_scenario::story::{Ending, ending};
+
+use super::facts::{Kept, Loss};
+use super::{Run, is_late, rounded};
+use crate::describe::Glyph;
+use crate::judge::{Hold, HoldEnd, ViolationKind};
+use crate::owners::End;
+use crate::story::focus::sender;
+use crate::story::steps::Tone;
+use crate::words::{capitalised, spaced};
+use crate::world::history::{Event, RecordId};
+
+impl<'r> Run<'r> {
+    /// Returns the sentence about the lock.
+    pub fn cause(&self) -> Option<String> {
+        if self.stall.is_some() {
+            return self.kept().map(|it| self.why_kept(it));
+        }
+        let mut both = Vec::from_iter(
+            self.holds
+                .iter()
+                .filter(|it| self.focus.turns.iter().any(|turn| turn.began == Some(it.begin))),
+        );
+        both.order_by_key(|it| it.granted);
+        let (second, earlier) = both.split_last()?;
+        // Of the holders of a semaphore, one has lost its permit.
+        let first = earlier.iter().find(|it| self.loss(it, second).is_some()).or(earlier.first())?;
+        if self.outcome.verdict.violations.is_empty() && self.outcome.verdict.books.fenced_off == 0
+        {
+            return self.survival(first, second);
+        }
+        self.early_release(first, second).or_else(|| self.lost_lock(first, second))
+    }
+
+    /// Returns the sentence about the data, or else the words of the judge.
+    pub fn effect(&self, has_cause: bool) -> Option<String> {
+        let violation = self.focus.violation?;
+        let is_said = has_cause
+            && matches!(violation.kind, ViolationKind::TwoHolders | ViolationKind::StuckLock);
+        let lost_update =
+            (violation.kind == ViolationKind::Oversell).then(|| self.lost_update()).flatten();
+        lost_update.or_else(|| (!is_said).then(|| capitalised(&violation.detail) + "."))
+    }
+
+    fn lost_update(&self) -> Option<String> {
+        let write = self.focus.result;
+        let (client, sent) = sender(self.history, write)?;
+        let (name, at) = (self.name(client), self.at(write));
+        let earlier = || self.history.notes().take_while(|it| it.0 < write);
+        let order = |note: &Note| match note {
+            Note::WriteTaken { from, order, .. } | Note::StockWritten { from, order, .. } => {
+                Some((*from, *order))
+            }
+            _ => None,
+        };
+        let own = order(self.history.note_of(self.history.record(write)?)?)?;
+        let is_served = |note: &Note| matches!(note, Note::StockServed { to, .. } if *to == client);
+        let served = earlier().filter(|it| it.0 < sent && is_served(it.2)).last()?.0;
+        let between = || earlier().filter(|it| it.0 > served);
+        if let Some((_, first, _)) = between().find(|it| order(it.2) == Some(own)) {
+            return Some(format!(
+                "The store took the same order of {name} twice, at {} and at {at}.",
+                first.at
+            ));
+        }
+        let read = between()
+            .find(|it| it.1.node == client && matches!(it.2, Note::StockSeen { .. }))?
+            .1
+            .at;
+        let rival = self.name(between().find_map(|it| order(it.2))?.0);
+        Some(format!(
+            "The write of {name} at {at} rests on its read at {read}, and {rival} wrote in between."
+        ))
+    }
+
+    /// Returns how a server took the lock from a holder before the next grant, other than by its release.
+    fn loss(&self, first: &Hold, second: &Hold) -> Option<&Loss> {
+        let asked = self.focus.turns.iter().find(|it| it.began == Some(first.begin))?.asked;
+        let is_release = |it: &Loss| {
+            it.remover == Some(first.node) && (first.end < it.record || it.record < first.granted)
+        };
+        let mut own = self
+            .facts
+            .losses
+            .iter()
+            .filter(|it| it.owner == first.node && (asked..first.end).contains(&it.granted));
+        own.rfind(|it| it.record < second.begin.max(first.begin) && !is_release(it))
+    }
+
+    /// The holder has done nothing wrong with the lock, but its write was still on its way.
+    fn early_release(&self, first: &Hold, second: &Hold) -> Option<String> {
+        let turn = self.focus.turns.iter().find(|it| it.began == Some(first.begin))?;
+        let (_, sent) = sender(self.history, turn.ordered.filter(|it| second.begin < *it)?)?;
+        let is_released =
+            first.ended_by == HoldEnd::Released && sent < first.end && first.end < second.begin;
+        (is_released && self.loss(first, second).is_none()).then(|| {
+            let (name, sent) = (first.holder_name(self.history), self.at(sent));
+            format!("{name} released the lock at {}, while its request of {sent} was still on its way to the store.", first.until)
+        })
+    }
+
+    fn lost_lock(&self, first: &Hold, second: &Hold) -> Option<String> {
+        let (name, noun) = (self.name(first.node), self.facts.noun);
+        let ending = ending(self.history, first, second, self.scenario.lock.lease());
+        let [old, new] =
+            [first, second].map(|it| self.history.record(it.granted).map(|it| it.node));
+        let is_open = second.begin < first.end
+            || first.ended_by != HoldEnd::Released
+            || self
+                .focus
+                .turns
+                .iter()
+                .any(|it| it.began == Some(first.begin) && it.ordered > Some(second.begin));
+        if !is_open {
+            return self
+                .focus
+                .violation
+                .filter(|it| it.kind == ViolationKind::JobRanTwice)
+                .and_then(|_| self.handover(first, second));
+        }
+        let cause = match (ending, self.loss(first, second)) {
+            (Ending::NeverThere, _)
+                if old != new && !self.is_majority && !self.facts.has_leader =>
+            {
+                let [old, new] = [old?, new?].map(|it| self.name(it));
+                format!("{new} never had the {noun} that {name} got from {old}")
+            }
+            (Ending::Forgotten, _) if self.restart(first, second).is_some() => {
+                let server = self.name(self.restart(first, second)?);
+                format!("{server} restarted without the {noun} of {name}")
+            }
+            (Ending::NeverThere | Ending::NotEnded, _) if !self.facts.has_leader => return None,
+            (_, loss) => self.how_lost(loss?, ending == Ending::ExpiredEarly)?,
+        };
+        let tokens = first.token.filter(|_| first.token == second.token);
+        let tokens =
+            tokens.map(|it| format!(", and both holders got token {it}")).unwrap_or_default();
+        let shared = self
+            .only_shared_server(first, second)
+            .map(|it| format!(", so {} is in both majorities", self.name(it)));
+        Some(format!("{cause}{}{tokens}.", shared.unwrap_or_default()))
+    }
+
+    /// Returns the one independent server that has granted both holds.
+    fn only_shared_server(&self, first: &Hold, second: &Hold) -> Option<NodeId> {
+        let has_granted = |server: NodeId, hold: &Hold| {
+            let mut own = self
+                .exchanges
+                .all
+                .iter()
+                .filter(|it| (it.client, it.server) == (hold.node, server));
+            own.rfind(|it| it.sent < hold.begin)
+                .is_some_and(|it| it.has_changed() && it.received.is_some_and(|it| it < hold.begin))
+        };
+        let servers = self.roles.servers.iter().copied().filter(|_| self.is_majority);
+        match Vec::from_iter(
+            servers.filter(|it| has_granted(*it, first) && has_granted(*it, second)),
+        )[..]
+        {
+            [only] => Some(only),
+            _ => None,
+        }
+    }
+
+    /// Returns the server that has granted the first hold and has started again before the second one.
+    fn restart(&self, first: &Hold, second: &Hold) -> Option<NodeId> {
+        let is_start = |record| {
+            self.history.record(record).filter(|it| matches!(it.event, Event::Started { .. }))
+        };
+        let steps =
+            self.steps.iter().filter(|it| (first.granted..second.begin).contains(&it.record));
+        steps
+            .filter(|it| it.tone == Tone::Fault)
+            .filter_map(|it| is_start(it.record))
+            .map(|it| it.node)
+            .next_back()
+    }
+
+    pub fn how_lost(&self, loss: &Loss, is_early: bool) -> Option<String> {
+        let (name, server, noun) = (self.name(loss.owner), self.name(loss.server), self.facts.noun);
+        let age = self.time_between(loss.renewed, loss.record);
+        let since = if is_late(self.history, loss.granted, loss.renewed) {
+            "its last renewal"
+        } else {
+            "the grant"
+        };
+        let when = match loss.failure {
+            Some(Glyph::Paused) => Some("during its pause".to_owned()),
+            Some(_) => Some("after its crash".to_owned()),
+            None => loss.is_partitioned.then(|| format!("while a partition kept it from {server}")),
+        };
+        Some(match loss.end {
+            End::Expired
+                if is_early
+                    && loss.lease.is_some_and(|it| {
+                        self.at(loss.record) + super::LATE < self.at(loss.renewed) + it
+                    }) =>
+            {
+                let lease = spaced(rounded(loss.lease?));
+                format!("The {noun} of {name} expired on {server} after only {age} of its {lease}")
+            }
+            End::Expired => format!(
+                "The {noun} of {name} expired {}",
+                when.unwrap_or(format!("{age} after {since}"))
+            ),
+            End::SessionExpired => {
+                let (ended, lock) =
+                    if noun == "znode" { ("expired", "ephemeral znode") } else { ("ended", noun) };
+                let when = when.unwrap_or(format!("at {}", self.at(loss.record)));
+                format!("The session of {name} {ended} {when}, and its {lock} went with it")
+            }
+            End::Evicted => format!("{server} evicted the {noun} of {name} to free memory"),
+            End::Removed { .. } if loss.remover == Some(loss.owner) => {
+                format!(
+                    "A request of {name} removed its own {noun} at {}, although it still used the lock",
+                    self.at(loss.record)
+                )
+            }
+            End::Removed { .. } => format!(
+                "{} removed the {noun} of {name} at {}",
+                self.name(loss.remover?),
+                self.at(loss.record)
+            ),
+            End::Forgotten => format!(
+                "The servers had lost the {noun} of {name} at {}, although no client removed it",
+                self.at(loss.record)
+            ),
+        })
+    }
+
+    /// Says why the two holders around a fault have not met.
+    fn survival(&self, first: &Hold, second: &Hold) -> Option<String> {
+        let lost = self.loss(first, second).and_then(|it| self.how_lost(it, false));
+        Some(self.handover(first, second)? + &lost.map(|it| format!(" {it}.")).unwrap_or_default())
+    }
+
+    fn handover(&self, first: &Hold, second: &Hold) -> Option<String> {
+        let [one, other] = [first, second].map(|it| it.holder_name(self.history));
+        let ended = match first.ended_by {
+            _ if second.begin < first.end => return None,
+            HoldEnd::Released => "gave the lock back",
+            HoldEnd::Lost => "stopped using the lock",
+            HoldEnd::Died => "died with the lock",
+            _ => return None,
+        };
+        Some(format!("{one} {ended} at {}, before {other} got it at {}.", first.until, second.from))
+    }
+
+    /// Returns the grant that causes a stall, if only one client has had a grant for most of its time.
+    pub fn kept(&self) -> Option<&'r Kept> {
+        let age = |since| self.until.saturating_since(self.at(since));
+        let stall = age(self.stall.as_ref()?.since);
+        let is_listed = |it: &Kept| {
+            self.replay
+                .contents
+                .iter()
+                .all(|(server, items)| *server != it.server || !items.is_empty())
+        };
+        let mut old =
+            self.facts.kept.iter().filter(|it| is_listed(it) && age(it.granted) * 2 > stall);
+        let first = old.next()?;
+        old.all(|it| it.owner == first.owner).then_some(first)
+    }
+
+    pub fn hold_of(&self, kept: &Kept) -> Option<&'r Hold> {
+        self.holds
+            .iter()
+            .find(|it| it.node == kept.owner && it.from <= self.until && kept.granted < it.end)
+    }
+
+    fn why_kept(&self, kept: &Kept) -> String {
+        let (name, noun, granted) = (self.name(kept.owner), self.facts.noun, self.at(kept.granted));
+        let hold = self.hold_of(kept);
+        let death = |after: RecordId| {
+            self.history
+                .deaths()
+                .find(|it| it.1.node == kept.owner && it.0 > after && it.1.at <= self.until)
+        };
+        let fate = match hold.map(|it| (it.ended_by, it.until)) {
+            Some((_, until)) if until >= self.until => "still holds it".to_owned(),
+            Some((HoldEnd::Died, at)) => format!("died with it at {at}"),
+            Some((HoldEnd::Released, at)) => format!("gave it back at {at}"),
+            Some((_, at)) => format!("stopped using it at {at}"),
+            None => death(kept.granted)
+                .map_or("never began to use it".to_owned(), |it| format!("died at {}", it.1.at)),
+        };
+        let lasts = match (kept.left, noun) {
+            (Some(_), _)
+                if hold.is_some_and(|it| {
+                    it.end < kept.renewed && is_late(self.history, it.end, kept.renewed)
+                }) =>
+            {
+                format!(
+                    "was set or renewed on {} as late as {}",
+                    self.name(kept.server),
+                    self.at(kept.renewed)
+                )
+            }
+            (Some(left), _) => format!("expires only in {}", spaced(rounded(left))),
+            (None, "key") => "has no expiry".to_owned(),
+            (None, "znode") => "stays as long as its session lives".to_owned(),
+            (None, _) => format!("is still on {}", self.name(kept.server)),
+        };
+        format!("The lock was granted at {granted} to {name}, which {fate}. Its {noun} {lasts}.")
+    }
+}
