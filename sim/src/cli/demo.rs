@@ -6,7 +6,7 @@ use std::path::Path;
 
 use fencepost_timeline::explain::Explanation;
 use fencepost_timeline::story::Story;
-use miette::{IntoDiagnostic, Report, WrapErr, miette};
+use miette::{Report, miette};
 
 use super::output::{self, Out, width};
 use super::{DemoArguments, Ending, Failed};
@@ -22,7 +22,7 @@ pub fn main(arguments: &DemoArguments) -> Result<Ending, Failed> {
         (None, None) => output::to_stdout(list)?,
         (None, Some(folder)) => write_site(folder)?,
         (Some(lesson), None) => return show_lesson(lesson, arguments.full),
-        (Some(lesson), Some(folder)) => write_lessons(folder, &[lesson], false)?,
+        (Some(lesson), Some(folder)) => write_lessons(folder, &[lesson], Vec::new())?,
     }
     Ok(Ending::AsExpected)
 }
@@ -46,32 +46,30 @@ fn explain(error: GalleryError) -> Report {
 /// Writes the pages of the lessons, their index, their scenarios and the slides.
 fn write_site(folder: &Path) -> Result<(), Report> {
     let all: Vec<&Lesson> = lessons::all().collect();
-    write_lessons(folder, &all, true)?;
-    write(&folder.join("index.html"), &gallery::index())?;
-    let slides = folder.join(gallery::SLIDES);
-    write(&slides, &gallery::slides().map_err(Report::msg)?)?;
-    eprintln!("{}", slides.display());
+    let slides = (gallery::SLIDES.to_owned(), gallery::slides().map_err(Report::msg)?);
+    write_lessons(folder, &all, vec![("index.html".to_owned(), gallery::index()), slides])?;
+    eprintln!("{}", folder.join(gallery::SLIDES).display());
     eprintln!("{} lessons are written. Open {}", all.len(), folder.join("index.html").display());
     Ok(())
 }
 
-fn write_lessons(folder: &Path, lessons: &[&Lesson], of_site: bool) -> Result<(), Report> {
+/// `files` has the other pages, if the lessons are part of a site.
+fn write_lessons(
+    folder: &Path,
+    lessons: &[&Lesson],
+    mut files: Vec<(String, String)>,
+) -> Result<(), Report> {
+    let of_site = !files.is_empty();
     for lesson in lessons {
-        let path = folder.join(gallery::file_name(lesson));
-        write(&path, &gallery::lesson(lesson, of_site).map_err(explain)?)?;
-        for step in lesson.steps {
-            write(&folder.join("seeds").join(step.file), step.toml)?;
-        }
-        eprintln!("{}", path.display());
+        files
+            .push((gallery::file_name(lesson), gallery::lesson(lesson, of_site).map_err(explain)?));
+        files.extend(
+            lesson.steps.iter().map(|it| (format!("seeds/{}", it.file), it.toml.to_owned())),
+        );
     }
+    super::generated::write(folder, &files)?;
+    lessons.iter().for_each(|it| eprintln!("{}", folder.join(gallery::file_name(it)).display()));
     Ok(())
-}
-
-fn write(path: &Path, text: &str) -> Result<(), Report> {
-    let folder = path.parent().unwrap_or(Path::new("."));
-    let made = std::fs::create_dir_all(folder).into_diagnostic();
-    made.wrap_err_with(|| format!("cannot create the folder {}", folder.display()))?;
-    output::to_file(path, |out| out.write_all(text.as_bytes()))
 }
 
 fn unknown(name: &str) -> Report {

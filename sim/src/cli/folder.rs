@@ -136,7 +136,10 @@ fn remove_leftovers(folder: &Path) -> io::Result<()> {
     for entry in fs::read_dir(folder)? {
         let name = entry?.file_name();
         let name = name.to_string_lossy();
-        if name.starts_with(REPORT) && name.ends_with(output::PART) {
+        let process = name
+            .strip_prefix(REPORT)
+            .and_then(|it| it.strip_prefix('.')?.strip_suffix(output::PART));
+        if process.is_some_and(|it| it.parse::<u32>().is_ok()) {
             fs::remove_file(folder.join(&*name))?;
         }
     }

@@ -15,6 +15,7 @@ mod counterfactual;
 mod demo;
 mod exhaust;
 mod folder;
+mod generated;
 mod help;
 mod hunt;
 mod lab;

@@ -162,15 +162,25 @@ pub fn to_stdout(write: impl FnOnce(&mut Out<'_>) -> io::Result<()>) -> Result<(
     }
 }
 
-/// Replaces a regular file atomically, and keeps its permissions. Writes to a device or a pipe
-/// directly.
+/// Replaces a regular file atomically, and keeps its permissions. Writes to a device, a pipe or
+/// an open stream directly.
 pub fn to_file(
     path: &Path,
     write: impl FnOnce(&mut Out<'_>) -> io::Result<()>,
 ) -> Result<(), Report> {
     // A symbolic link stays, and its target is replaced.
     let target = fs::canonicalize(path).unwrap_or_else(|_| path.to_owned());
+    let stream = descriptor(path);
     let written = match fs::metadata(&target) {
+        // These share their position in the file with the shell, and with the other output.
+        _ if stream == Some(1) => return to_stdout(write),
+        _ if stream == Some(2) => {
+            let mut out = Out::new(Box::new(io::stderr()));
+            write(&mut out).and_then(|()| out.flush())
+        }
+        _ if stream.is_some() => {
+            OpenOptions::new().append(true).open(path).and_then(|file| fill(file, write).map(drop))
+        }
         Ok(metadata) if metadata.is_file() => replace(&target, Some(metadata.permissions()), write),
         Ok(_) => OpenOptions::new()
             .write(true)
@@ -179,6 +189,19 @@ pub fn to_file(
         Err(_) => replace(&target, None, write),
     };
     written.into_diagnostic().wrap_err_with(|| format!("cannot write {}", path.display()))
+}
+
+/// Returns the number of the open stream that a path such as `/dev/stdout` or `/dev/fd/3` leads to.
+pub fn descriptor(path: &Path) -> Option<u32> {
+    /// Source: `MAXSYMLINKS` in Linux's `namei.h`.
+    const MOST_LINKS: usize = 40;
+    let streams = fs::canonicalize("/dev/fd").ok()?;
+    let follow = |link: &PathBuf| Some(link.parent()?.join(fs::read_link(link).ok()?));
+    let mut links = std::iter::successors(std::path::absolute(path).ok(), follow).take(MOST_LINKS);
+    let is_stream = |it: &PathBuf| {
+        it.parent().and_then(|it| fs::canonicalize(it).ok()).as_ref() == Some(&streams)
+    };
+    links.find(is_stream)?.file_name()?.to_str()?.parse().ok()
 }
 
 /// Fails for a read-only file. A rename would replace it all the same.

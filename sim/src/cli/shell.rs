@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use clap::CommandFactory as _;
 use clap_complete::Shell;
-use miette::{IntoDiagnostic as _, WrapErr as _, miette};
+use miette::{IntoDiagnostic as _, miette};
 
 use super::{Arguments, Ending, Failed, output};
 
@@ -35,13 +35,9 @@ pub fn man(arguments: &ManArguments) -> Result<Ending, Failed> {
     let mut all = Arguments::command();
     all.build();
     if let Some(folder) = &arguments.out {
-        let pages = || {
-            std::fs::create_dir_all(folder)?;
-            clap_mangen::generate_to(all.clone(), folder)
-        };
-        pages()
-            .into_diagnostic()
-            .wrap_err_with(|| format!("cannot write to {}", folder.display()))?;
+        let mut pages = Vec::new();
+        add_pages(&all, &mut pages).into_diagnostic()?;
+        super::generated::write(folder, &pages)?;
         return Ok(Ending::AsExpected);
     }
     let command = match &arguments.command {
@@ -57,4 +53,12 @@ pub fn man(arguments: &ManArguments) -> Result<Ending, Failed> {
     let page = clap_mangen::Man::new(command.clone());
     output::to_stdout(|out| page.render(out).and_then(|()| io::Write::flush(out)))?;
     Ok(Ending::AsExpected)
+}
+
+/// Adds the name and the text of a command's page, and those of its subcommands.
+fn add_pages(command: &clap::Command, pages: &mut Vec<(String, String)>) -> io::Result<()> {
+    let (page, mut text) = (clap_mangen::Man::new(command.clone()), Vec::new());
+    page.render(&mut text)?;
+    pages.push((page.get_filename(), String::from_utf8_lossy(&text).into_owned()));
+    command.get_subcommands().filter(|it| !it.is_hide_set()).try_for_each(|it| add_pages(it, pages))
 }

@@ -611,7 +611,7 @@ fn check_writable(path: &Path) -> Result<(), Report> {
     let checked = match fs::metadata(&target) {
         Ok(metadata) if metadata.is_dir() => Err(io::ErrorKind::IsADirectory.into()),
         // To open a pipe would end it for its reader.
-        Ok(metadata) if !metadata.is_file() => Ok(()),
+        Ok(metadata) if !metadata.is_file() || output::descriptor(path).is_some() => Ok(()),
         _ => {
             let mut beside = target.into_os_string();
             beside.push(format!(".{}{}", std::process::id(), output::PART));

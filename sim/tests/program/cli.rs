@@ -360,3 +360,61 @@ fn a_file_that_is_named_as_an_image_gets_one() {
     super::with_file("run paused-holder --out FILE", path(&file));
     assert!(fs::read_to_string(file).expect("a file").contains("<svg"));
 }
+
+#[test]
+fn a_folder_keeps_the_files_that_fencepost_has_not_written() {
+    for (command, file) in [(&["demo", "race"][..], "seeds/race.toml"), (&["man"], "fencepost.1")] {
+        let folder = folder(&format!("cli/own-files-{}", command[0]));
+        let write = || fencepost(&[command, &["--out", path(&folder)]].concat());
+        assert!(write().status.success() && write().status.success());
+        let ours = fs::read(folder.join(file)).unwrap();
+
+        fs::write(folder.join(file), "other").unwrap();
+        let refused = write();
+        assert_eq!(refused.status.code(), Some(2));
+        assert!(stderr(&refused).contains("nothing is written"), "{}", stderr(&refused));
+        assert_eq!(fs::read(folder.join(file)).unwrap(), b"other");
+
+        // Another release has written that text.
+        let hash = xxhash_rust::xxh3::xxh3_128(b"other");
+        fs::write(folder.join(".fencepost-files"), format!("{hash:032x} {file}\r\n")).unwrap();
+        assert!(write().status.success());
+        assert_eq!(fs::read(folder.join(file)).unwrap(), ours);
+    }
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn a_stream_that_goes_to_a_log_keeps_the_log() {
+    let folder = folder("cli/streams");
+    let report = stdout(&fencepost(&["run", "race"])).to_string();
+    for (stream, number) in [("/dev/stdout", 1), ("/dev/stderr", 2), ("/dev/fd/3", 3)] {
+        let script = format!(
+            "echo before > log; ( \"$0\" run race --out {stream}; echo after >&{number} ) {number}>> log"
+        );
+        let mut shell = std::process::Command::new("sh");
+        shell.args(["-c", &script, env!("CARGO_BIN_EXE_fencepost")]).current_dir(&folder);
+        assert!(shell.output().unwrap().status.success());
+        assert_eq!(
+            fs::read_to_string(folder.join("log")).unwrap(),
+            format!("before\n{report}after\n")
+        );
+    }
+}
+
+#[test]
+fn the_lines_that_scripts_read_are_the_same_under_the_steps_and_under_the_timeline() {
+    let run = |more: &[&str]| {
+        stdout(&fencepost(&[&["run", "redlock-clock-jump"], more].concat())).to_string()
+    };
+    let (steps, timeline) = (run(&[]), run(&["--full"]));
+    assert_eq!(timeline, run(&["--format", "text"]));
+    for label in ["result ", "level ", "books ", "holders ", "unjudged ", "digest ", "replay "] {
+        let [one, other] =
+            [&steps, &timeline].map(|it| it.lines().rfind(|it| it.starts_with(label)).unwrap());
+        assert_eq!(one, other);
+    }
+    assert!(steps.contains("cure      fencepost run redlock-clock-jump-store-token\n"), "{steps}");
+    assert!(!run(&["--set", "lock.ttl=9s"]).contains("cure      "));
+    assert_eq!(fencepost(&["run", "race", "--full", "--format", "json"]).status.code(), Some(2));
+}
