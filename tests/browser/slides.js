@@ -25,7 +25,7 @@ function* flawsOf(slide) {
   const [frames, signs] = [".machine rect", ".sign, .cross, .tip"].map((selector) => [...slide.querySelectorAll(selector)].map(box));
   for (const [place, line] of lines.entries()) {
     const { text, element } = line;
-    const home = element.closest(".trouble, .side, .token, .held, .both, .machine")?.querySelector("rect") ?? element.closest("svg, h1, h2, pre, td, th, article, section, footer");
+    const home = element.closest(".trouble, .side, .token, .held, .both, .machine")?.querySelector("rect") ?? element.closest("svg, .command, h1, h2, pre, td, th, article, section, footer");
     if (!isIn(line, box(home)) || !isIn(line, screen)) yield `leaves its box: ${text}`;
     if (line.height < innerHeight / (element.closest("h1") ? 22 : 48)) yield `is too small: ${text}`;
     if ([...signs, ...(element.closest(".arrow") ? frames : [])].some((it) => meet(line, it))) yield `covers a drawing: ${text}`;

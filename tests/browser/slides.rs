@@ -67,6 +67,11 @@ fn keys_a_clicker_and_a_finger_step_and_the_address_follows() {
         (json!(["drain"]), json!(["travel"]))
     );
     browser.press("body", &format!("{END}{RIGHT}"));
-    assert_at("choose-3");
+    assert_at("choose-5");
+    // This part once had more slides.
+    browser.run("location.hash = '#threads-26'");
+    browser.until("!document.getElementById('threads-1').hidden");
+    browser.chrome("Emulation.setEmulatedMedia", &json!({"media": "print"}));
+    assert_eq!(browser.run("return slides.every((it) => it.offsetHeight > 100)"), true);
     assert_no_errors(&browser);
 }

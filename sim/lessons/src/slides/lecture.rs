@@ -1,7 +1,8 @@
 //! What the teacher says and asks, and which runs the slides show. A run is named by the arguments of `fencepost run`.
 
 use self::Cue::{Ask, Say, SkipTo, Through};
-use self::Scene::{Cards, Ends, Run, Sql, Table, Title};
+use self::Scene::{Cards, Code, Ends, Measured, Run, Sql, Table, Title};
+use super::measures::{self, Rows};
 use crate::lessons::class::{CHECK_AND_SET, CLAIM, Check};
 
 type Text = &'static str;
@@ -22,6 +23,9 @@ pub enum Scene {
     Ends(Text, [(Text, Text); 2]),
     Cards(Text, &'static [(Text, &'static [Text])]),
     Table(Text, [Text; 3], &'static [[Text; 3]]),
+    Measured(Text, [Text; 3], fn() -> Rows),
+    /// A run, and commands that it has to send, each below a line about it.
+    Code(Text, Text, &'static [(Text, Text)]),
     /// It has a line above the read, and one above the write.
     Sql(Text, Check, [Text; 2]),
 }
@@ -98,6 +102,10 @@ const THREADS: &[Scene] = &[
         "jvm-two-processes --set shop.buyers=2 --set backend.processes=1",
         &[
             Say("Now both threads take a lock inside their process, jvm-1, before they read."),
+            Through("Thread 1 of jvm-1 gets"),
+            SkipTo("buys"),
+            Through("buys"),
+            SkipTo("Thread 2 of jvm-1 gets"),
             Ask("Thread 2 had to wait for the lock. What does it read?", "0 left"),
             Say("The threads take turns, so the piece is sold only once."),
         ],
@@ -108,6 +116,7 @@ const THREADS: &[Scene] = &[
         &[
             Say("The shop grows, and runs the same code in two processes."),
             Ask("jvm-1 holds the lock. Does jvm-2 have to wait?", "jvm-2 gets the lock, while"),
+            SkipTo(OVERSELLS),
             Through(OVERSELLS),
             Say("Each process has a lock of its own, so the shop needs a lock that both share."),
         ],
@@ -118,27 +127,91 @@ const PAUSED: Text = "paused-holder --set shop.buyers=2 --set shop.browse=60s";
 const PAUSED_TOKEN: Text =
     "paused-holder-reads-and-writes --set shop.buyers=2 --set shop.browse=60s";
 
+const RELEASE: Text = "\
+if redis.call('GET', KEYS[1]) == ARGV[1] then
+  return redis.call('DEL', KEYS[1])
+end
+return 0";
+
 const REDIS: &[Scene] = &[
+    Code(
+        "On one Redis, the lock is a key. The next runs show why it needs each part.",
+        PAUSED,
+        &[
+            (
+                "Take it with a new random value. On `nil`, wait a little and try again:",
+                "SET lock:stock ‹value› NX PX 10000",
+            ),
+            ("Release it with this Lua script, as `EVAL ‹script› 1 lock:stock ‹value›`:", RELEASE),
+        ],
+    ),
+    Run(
+        "no expiry",
+        "no-expiry --set shop.buyers=2",
+        &[
+            Say("SET NX sets the key only if it is absent. We first leave out PX, its expiry."),
+            Ask("buyer-1 will never release the lock. When does buyer-2 get it?", "keeps the lock"),
+        ],
+    ),
+    Run(
+        "a plain DEL",
+        "plain-del",
+        &[
+            SkipTo("buyer-2 gets the lock"),
+            Say(
+                "With PX, the lock is a lease of 10 s. Here, buyer-1 has paused for longer, just before its release.",
+            ),
+            Through("buyer-2 gets the lock"),
+            SkipTo("buyer-1 wakes up"),
+            Ask(
+                "buyer-1 releases the lock with a plain DEL. Whose key does it delete?",
+                "removes the lock",
+            ),
+        ],
+    ),
+    Run(
+        "a script compares",
+        "plain-del-cure",
+        &[
+            SkipTo("no longer its own"),
+            Say(
+                "So each holder has a unique value, and one Lua script compares it and deletes the key.",
+            ),
+            Through("no longer its own"),
+        ],
+    ),
     Run(
         "no token",
         PAUSED,
         &[
-            Say(
-                "The lock is now a key on one Redis server, and a buyer can set it only if it is absent.",
-            ),
-            Through("buyer-1 gets the lock"),
-            Say(
-                "The lock is a lease: it ends after 10 s, so that a dead holder cannot block the shop.",
-            ),
+            Say("Now the lock has all its parts, and the shop has one piece left."),
             Through("pauses for 15 s"),
             Ask(
                 "A garbage collection can cause such a pause. What happens to the lock?",
                 "runs out",
             ),
+            Through("buyer-2 buys"),
+            SkipTo("wakes up"),
             Ask("buyer-1 saw 1 left, and now sends its order. Does the store take it?", OVERSELLS),
             Say(
                 "A second look at the lock would not help, because the pause can come right after it.",
             ),
+        ],
+    ),
+    Run(
+        "Redisson's watchdog",
+        "redisson-paused-holder --set shop.buyers=2 --set shop.hold=45s --set faults.1.when.after=25s --set duration=100s",
+        &[
+            Say(
+                "Does a watchdog not solve that? Redisson, a Java client, renews its lease of 30 s every 10 s.",
+            ),
+            Through("buyer-1 gets the lock"),
+            SkipTo("renews the lease"),
+            Ask(
+                "The watchdog is a thread of the paused process. What happens to the lease?",
+                "runs out",
+            ),
+            Through("buyer-2 gets the lock"),
         ],
     ),
     Cards(
@@ -168,7 +241,12 @@ const REDIS: &[Scene] = &[
         "token from Redis",
         PAUSED_TOKEN,
         &[
-            Say("The same run begins again, and now the store checks tokens."),
+            SkipTo("buyer-2 gets the lock"),
+            Say(
+                "The pause of 15 s runs again. Now a script adds INCR to SET NX, and buyer-1 has token 1.",
+            ),
+            Through("buyer-2 buys"),
+            SkipTo("wakes up"),
             Ask(
                 "buyer-1 sends its order with token 1. Does the store take it?",
                 "refuses the order of buyer-1",
@@ -185,6 +263,20 @@ const FAILOVER: Text = "sentinel-lost-lock";
 const FAILOVER_TOKEN: Text = "sentinel-lost-lock-store-token";
 
 const SENTINEL: &[Scene] = &[
+    Code(
+        "With Sentinel, the lock is the same key, on whichever server is the master.",
+        FAILOVER,
+        &[
+            (
+                "Ask a Sentinel for the master, and again after each lost connection:",
+                "SENTINEL get-master-addr-by-name mymaster",
+            ),
+            (
+                "Take the lock there, and release it with the same script as before:",
+                "SET lock:stock ‹value› NX PX 30000",
+            ),
+        ],
+    ),
     Run(
         "no token",
         FAILOVER,
@@ -199,12 +291,32 @@ const SENTINEL: &[Scene] = &[
                 "buyer-2 is still at work, and buyer-1 asks for the lock. What does the new master answer?",
                 "buyer-1 gets the lock",
             ),
+            SkipTo("buyer-2 buys"),
             Through(OVERSELLS),
             Say(
                 "No buyer has paused: the failover lost the lock, because the master does not wait for its replicas.",
             ),
             Say(
-                "Waiting for one replica is not enough either, because the Sentinels can promote the other one.",
+                "WAIT for one replica is not enough either, because the Sentinels can promote the other one.",
+            ),
+        ],
+    ),
+    Cards(
+        "Redis Cluster fails over as Sentinel does, and is no RedLock.",
+        &[
+            (
+                "One key, one master",
+                &[
+                    "The key of a lock is in one hash slot.",
+                    "The other masters never have it, so no majority grants the lock.",
+                ],
+            ),
+            (
+                "The same loss",
+                &[
+                    "That master does not wait for its replicas.",
+                    "A replica without the lock can take its place.",
+                ],
             ),
         ],
     ),
@@ -217,9 +329,10 @@ const SENTINEL: &[Scene] = &[
                 "The same failover runs again with tokens from Redis, and the old master has given buyer-2 token 1.",
             ),
             Ask("Which token does the new master give to buyer-1?", "with token 1"),
+            SkipTo(OVERSELLS),
             Through(OVERSELLS),
             Say(
-                "The failover has lost the token counter with the lock, and a restart of one Redis can do the same.",
+                "The failover has lost the token counter with the lock, and a crash of one Redis can do the same.",
             ),
         ],
     ),
@@ -256,12 +369,24 @@ const CLOCK: Text = "redlock-clock-jump";
 const CLOCK_TOKEN: Text = "redlock-clock-jump-store-token";
 
 const REDLOCK: &[Scene] = &[
+    Code(
+        "RedLock needs no failover: a buyer must get the lock from 3 of 5 independent servers.",
+        CLOCK,
+        &[
+            (
+                "Send this to all five. Three have to reply `OK`, well within the lease:",
+                "SET lock:stock ‹value› NX PX 8000",
+            ),
+            ("Release it on all five, also after an attempt that has failed:", RELEASE),
+        ],
+    ),
     Run(
-        "a restart",
+        "a crash",
         "redlock-restart-forgets",
         &[
+            Through("has forgotten"),
             Say(
-                "RedLock needs no failover: a buyer must get the lock from 3 of 5 independent servers.",
+                "A clean restart saves the keys. But redis-3 has crashed, and its last snapshot lacks the lock.",
             ),
             Ask(
                 "buyer-1 is still at work. Can buyer-2 get a majority too?",
@@ -292,6 +417,8 @@ const REDLOCK: &[Scene] = &[
                 "redis-3 measures the lease with this clock. What happens to the majority of buyer-1?",
                 "runs out on redis-3",
             ),
+            Through("buyer-2 gets the lock"),
+            SkipTo(OVERSELLS),
             Through(OVERSELLS),
         ],
     ),
@@ -345,6 +472,28 @@ const SESSION: Text = "zookeeper-paused-holder --set shop.browse=60s";
 const SESSION_TOKEN: Text = "zookeeper-paused-holder-fenced --set shop.browse=60s";
 
 const ZOOKEEPER: &[Scene] = &[
+    Code(
+        "On ZooKeeper, the lock is a queue of znodes. Curator's InterProcessMutex works in this way.",
+        SESSION,
+        &[
+            (
+                "Create an ephemeral sequential znode. It gets a number, and ends with your session:",
+                "create2 /locks/stock/x-‹session›- ephemeral sequential",
+            ),
+            (
+                "List the queue. If your znode has the lowest number, you hold the lock:",
+                "getChildren /locks/stock",
+            ),
+            (
+                "Otherwise watch your predecessor. When it is gone, list the queue again:",
+                "exists /locks/stock/‹predecessor› watch",
+            ),
+            (
+                "Release the lock. If a reply is lost, find your znode by the session in its name:",
+                "delete /locks/stock/‹own znode›",
+            ),
+        ],
+    ),
     Run(
         "the leader dies",
         "zookeeper-leader-crash --seed 1",
@@ -365,12 +514,16 @@ const ZOOKEEPER: &[Scene] = &[
         "a pause, no token",
         SESSION,
         &[
-            SkipTo("buyer-1 reads"),
+            SkipTo("joins the queue"),
             Say("In a new run, buyer-1 holds the lock, and its heartbeats keep its session alive."),
             Ask(
-                "A session ends after 6 s of silence. What happens to the lock?",
+                "A session ends after 6 s of silence. What happens to its ephemeral znode?",
                 "ends the session",
             ),
+            Through("buyer-2 gets the lock"),
+            SkipTo("buyer-2 buys"),
+            Through("buyer-2 buys"),
+            SkipTo("wakes up"),
             Ask(
                 "All three servers agree that buyer-1 has lost the lock. Does that stop its order?",
                 OVERSELLS,
@@ -383,8 +536,10 @@ const ZOOKEEPER: &[Scene] = &[
         &[
             SkipTo("buyer-2 gets the lock"),
             Say(
-                "The same pause runs again, now with tokens: ZooKeeper gives each request a long, growing number.",
+                "The same pause runs again, and the token is the znode's czxid: the id of the transaction that created it.",
             ),
+            Through("buyer-2 gets the lock"),
+            SkipTo("wakes up"),
             Ask(
                 "buyer-1 sends its order with the older token. Does the store take it?",
                 "refuses the order of buyer-1",
@@ -402,15 +557,25 @@ const CHOOSE: &[Scene] = &[
         "Each of these locks can have two holders, so the store has to check.",
         ["Lock", "Some causes of two holders", "The data stay right with"],
         &[
-            ["One Redis", "a pause, or a restart", "the store's token, or check-and-set"],
+            ["One Redis", "a pause, or a crash", "the store's token, or check-and-set"],
             ["Sentinel", "a pause, or a failover", "the store's token, or check-and-set"],
             [
                 "RedLock",
-                "a pause, a clock jump, or a restart without a delay",
+                "a pause, a clock jump, or a crash without a delayed restart",
                 "the store's token, or check-and-set",
             ],
-            ["ZooKeeper", "a pause, or a long network cut", "either of these, or its own token"],
+            ["ZooKeeper", "a pause, or a long partition", "either of these, or its `czxid`"],
         ],
+    ),
+    Measured(
+        "What does each lock cost? These runs have a simulated local network, and no fault.",
+        ["Lock", "Time of a grant", "Messages in a wait of 10 s"],
+        measures::costs,
+    ),
+    Measured(
+        "A version column, which only a write raises, also keeps the stock right.",
+        ["Run", "The store's token", "A version column"],
+        measures::defences,
     ),
     Cards(
         "If the store keeps the data right, what is the lock still for?",
@@ -447,7 +612,7 @@ const CHOOSE: &[Scene] = &[
                 "No lock",
                 &[
                     "You need none if one statement makes the whole change:",
-                    "`SET pieces = pieces - 1 WHERE pieces > 0`",
+                    "`UPDATE stock` `SET pieces = pieces - 1` `WHERE pieces > 0`",
                 ],
             ),
         ],

@@ -1,6 +1,8 @@
 //! The lecture as one page of slides. `lecture` has the teacher's words, and the runs give all pictures and steps.
 
+mod commands;
 mod lecture;
+mod measures;
 mod run;
 #[cfg(test)]
 mod tests;
@@ -80,14 +82,22 @@ fn of_scene(scene: &Scene) -> Result<Vec<Slide>, String> {
             };
             ("told", sentence, cards)
         }
-        Scene::Table(sentence, head, rows) => {
-            let table = html! {
-                table {
-                    tr { @for cell in head { th { (cell) } } }
-                    @for row in rows { tr { @for cell in row { td { (prose(cell)) } } } }
-                }
-            };
-            ("told", sentence, table)
+        Scene::Table(sentence, head, rows) => (
+            "told",
+            sentence,
+            table(head, &Vec::from_iter(rows.iter().map(|it| it.map(str::to_owned)))),
+        ),
+        Scene::Measured(sentence, head, rows) => ("told", sentence, table(head, &rows()?)),
+        Scene::Code(sentence, arguments, parts) => {
+            let run = Run::of(arguments)?;
+            if let Some((_, code)) = parts.iter().find(|it| !run.sends(it.1)) {
+                return Err(format!("`fencepost run {arguments}` does not send `{code}`"));
+            }
+            (
+                "told",
+                sentence,
+                html! { div class="sql code" { @for (what, code) in parts { p { (prose(what)) } pre { (code) } } } },
+            )
         }
         Scene::Sql(sentence, check, [of_read, of_write]) => {
             let (read, write) = check.sql.rsplit_once('\n').unwrap_or_default();
@@ -105,8 +115,17 @@ fn of_scene(scene: &Scene) -> Result<Vec<Slide>, String> {
     Ok(vec![Slide { class, sentence: sentence.to_owned(), body, place: String::new() }])
 }
 
+fn table(head: [&str; 3], rows: &[[String; 3]]) -> Markup {
+    html! {
+        table {
+            tr { @for cell in head { th { (cell) } } }
+            @for row in rows { tr { @for cell in row { td { (prose(cell)) } } } }
+        }
+    }
+}
+
 fn played(label: &str, arguments: &str, cues: &[Cue]) -> Result<Vec<Slide>, String> {
-    let picture = Run::of(arguments)?.picture(Shape::Slide);
+    let (picture, commands) = Run::of(arguments)?.with_commands();
     let steps = &picture.steps;
     let slide = |class, sentence: &str, step: usize| {
         let tenths = steps[step].at.elapsed().as_millis() / 100;
@@ -120,7 +139,10 @@ fn played(label: &str, arguments: &str, cues: &[Cue]) -> Result<Vec<Slide>, Stri
             Tone::Bad => "step bad",
             Tone::Good => "step good",
         };
-        slide(class, &steps[step].text, step)
+        let (plain, command) = (slide(class, &steps[step].text, step), &commands[step]);
+        let body =
+            html! { (plain.body) @if !command.is_empty() { code class="command" { (command) } } };
+        Slide { body, ..plain }
     };
     // Step 0 is the opening, which has no sentence of its own.
     let (mut slides, mut next) = (Vec::new(), 1);
@@ -156,7 +178,7 @@ fn end((title, arguments): (&str, &str)) -> Result<Markup, String> {
     Ok(html! {
         article class=(if books.sold > books.initial { "bad" } else { "good" }) {
             h2 { (title) }
-            (run.picture(Shape::End).svg(0))
+            (run.picture(run.story(), Shape::End).svg(0))
             p { (short_headline(&run.scenario, &run.outcome)) }
             code { "fencepost run " (unbroken(arguments)) }
         }

@@ -1,5 +1,7 @@
 //! Makes a run from the arguments that a slide prints for it, so that the two cannot differ.
 
+use fencepost_timeline::story::Story;
+
 use crate::corpus;
 use crate::counterfactual::{self, Setting};
 use crate::report::html::drawing::{Picture, Shape};
@@ -27,7 +29,11 @@ impl Run {
         Ok(Self { scenario, outcome })
     }
 
-    pub fn picture(&self, shape: Shape) -> Picture {
-        Picture::shaped(&self.outcome, self.scenario.fencing(), shape)
+    pub fn story(&self) -> Story<'_> {
+        Story::to_next_sale(&self.outcome, self.scenario.fencing())
+    }
+
+    pub fn picture(&self, story: Story<'_>, shape: Shape) -> Picture {
+        Picture::shaped(&self.outcome, self.scenario.fencing(), story, shape)
     }
 }

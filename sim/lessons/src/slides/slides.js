@@ -43,7 +43,11 @@ function step(by) {
   history.replaceState(null, "", `#${slides[current].id}`);
 }
 
-const follow = () => show(Math.max(slides.findIndex(({ id }) => `#${id}` === location.hash), 0));
+// An older address can have a number that its part no longer has.
+function follow() {
+  const places = [location.hash, location.hash.replace(/\d+$/, "1")].map((address) => slides.findIndex(({ id }) => `#${id}` === address));
+  show(places.find((place) => place >= 0) ?? 0);
+}
 addEventListener("hashchange", follow);
 follow();
 

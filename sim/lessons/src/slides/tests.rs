@@ -9,6 +9,7 @@ fn the_manual_has_the_slides_that_the_program_writes() {
         "fencepost demo --out target/lessons && cp target/lessons/slides.html docs/"
     );
     assert!(page.len() < 1_000_000, "{} bytes", page.len());
+    assert!(page.matches("<section ").count() <= 149, "a lecture has no time for more slides");
 }
 
 #[test]
@@ -28,4 +29,10 @@ fn two_ends_have_the_same_seed_and_faults_and_only_the_first_oversells() {
 fn a_question_whose_answer_the_run_lacks_is_an_error() {
     let error = played("", "race", &[Cue::Ask("Who wins?", "refuses")]).err();
     assert_eq!(error.unwrap(), "`fencepost run race` has no further step with `refuses`");
+}
+
+#[test]
+fn code_that_the_run_does_not_send_is_an_error() {
+    let scene = Scene::Code("", "paused-holder", &[("", "SET lock:stock ‹value› NX EX 10")]);
+    assert!(of_scene(&scene).err().unwrap().contains("does not send `SET"));
 }

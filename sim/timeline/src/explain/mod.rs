@@ -27,6 +27,7 @@ use fencepost_models::lean::Order as _;
 use fencepost_models::machine::NodeId;
 
 use self::exchanges::Exchanges;
+pub use self::exchanges::logged;
 use self::facts::Facts;
 pub use self::page::{explain, write};
 use self::reruns::{MOST_EVENTS, Reruns};
@@ -109,6 +110,11 @@ impl Explanation {
         it.further.extend(faults.or(later).map(|it| ("faults", it)));
         it.further.extend(token.map(|it| ("token", it)));
         it
+    }
+
+    /// Returns each line with a request, and the record of its step or else of its arrival.
+    pub fn calls(&self) -> impl Iterator<Item = (RecordId, &str)> {
+        self.rows.iter().filter(|it| it.tone.is_none()).map(|it| (it.record, it.text.as_str()))
     }
 
     /// Explains a story with one replay, and no other run.

@@ -41,12 +41,17 @@ pub struct Picture {
 
 impl Picture {
     pub fn of(outcome: &Outcome, fencing: Fencing) -> Self {
-        Self::shaped(outcome, fencing, Shape::Rows(layout::WIDTH))
+        Self::shaped(
+            outcome,
+            fencing,
+            Story::to_next_sale(outcome, fencing),
+            Shape::Rows(layout::WIDTH),
+        )
     }
 
-    pub fn shaped(outcome: &Outcome, fencing: Fencing, shape: Shape) -> Self {
+    pub fn shaped(outcome: &Outcome, fencing: Fencing, story: Story<'_>, shape: Shape) -> Self {
         let roles = Roles::of(&outcome.run.history);
-        let Story { focus, mut steps, .. } = Story::to_next_sale(outcome, fencing);
+        let Story { focus, mut steps, .. } = story;
         match shape {
             Shape::Rows(_) => {}
             Shape::Slide => steps::add_opening(&mut steps, &focus, &outcome.run.history),
