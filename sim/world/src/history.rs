@@ -224,6 +224,7 @@ pub struct History {
     /// The role of each node, if the world has roles.
     roles: Vec<Role>,
     pub(crate) store_issues_tokens: bool,
+    pub(crate) store_has_version: bool,
     /// The end of the run, which can be after the last record.
     ended: SimTime,
     /// For each fault, when the last operation that it slowed is done.
@@ -332,7 +333,19 @@ impl History {
         token.filter(|_| !self.store_issues_tokens)
     }
 
-    /// Returns the client and its new token, if the note is the store's answer to a claim.
+    /// Whether the tokens in the store's notes are the values of a version column.
+    #[doc(hidden)]
+    pub const fn has_versions(&self) -> bool {
+        self.store_has_version
+    }
+
+    /// Returns the word for the number that the store checks.
+    #[doc(hidden)]
+    pub const fn token_word(&self) -> &'static str {
+        if self.store_has_version { "version" } else { "token" }
+    }
+
+    /// Returns the client and its new token or version, if the store has given it one with the stock.
     #[doc(hidden)]
     pub const fn claim_in(&self, note: &Note) -> Option<(NodeId, u64)> {
         match note {

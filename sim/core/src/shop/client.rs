@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use super::Database;
-use super::protocol::{Claim, Claimed, CountOrders, OrderCount, ShopReply, ShopRequest};
+use super::protocol::{Claim, Claimed, CountOrders, OrderCount, ShopReply, ShopRequest, Versioned};
 use crate::machine::NodeId;
 use crate::message::Message;
 use crate::note::Note;
@@ -44,6 +44,12 @@ impl Client {
     /// Asks for the stock and a new token in the same way. Each claim that arrives uses up a token.
     pub async fn claim(&mut self) -> Option<Claimed> {
         self.ask_for(Claim::NAME, &Claim {}.into()).await?.get().copied()
+    }
+
+    /// Asks for the stock and its version in the same way.
+    pub async fn read_version(&mut self) -> Option<Versioned> {
+        let read = ShopRequest::Read { token: None };
+        self.ask_for(read.name(), &Message::Shop(read)).await?.get().copied()
     }
 
     /// Asks for the number of orders in the same way. `Err` has the highest token that a store has seen which refuses

@@ -56,8 +56,13 @@ pub enum TokenFrom {
     Lock,
     /// The holder claims a token when it reads the stock, and the store takes only writes with its newest
     /// token. This needs nothing from the lock. But a stale holder can claim too, and the store then refuses
-    /// the rightful one.
+    /// the rightful one. Each claim cancels the order before it, so a busy shop sells only under a lock whose
+    /// lease outlasts the work.
     Store,
+    /// A version column, as in optimistic locking. The holder reads the version with the stock. The store takes a
+    /// write only if the version is unchanged, and then raises it. The first of two writers wins, even if it has
+    /// lost the lock. That is a `stale-write`, and loses no data.
+    Version,
 }
 
 /// What a buyer does after it has waited for the lock for too long.
@@ -109,7 +114,7 @@ pub enum Conversion {
 }
 
 named!(WithoutLock: "leaves" => Leaves, "goes-on" => GoesOn);
-named!(TokenFrom: "lock" => Lock, "store" => Store);
+named!(TokenFrom: "lock" => Lock, "store" => Store, "version" => Version);
 named!(Commit: "under-lock" => UnderLock, "after-release" => AfterRelease);
 named!(SecondLock: "none" => None, "same-order" => SameOrder, "opposite-order" => OppositeOrder);
 named!(Conversion: "none" => None, "upgrade" => Upgrade, "downgrade" => Downgrade);

@@ -3,7 +3,8 @@
 //! An order reads the stock and writes one less, if any is left. Without a lock, two buyers can
 //! read the same stock, and the shop then sells more than it has. Fencing tokens prevent this if
 //! the store checks them on reads and on writes, and if the tokens never repeat. A lock's
-//! server can forget its counter, so the store can also issue the tokens itself ([`TokenFrom`]).
+//! server can forget its counter, so the store can also issue the tokens itself, or check a
+//! version that only a write raises ([`TokenFrom`]).
 //!
 //! Under a lock, buyers order one after the other. Under a role, one of them leads and places all
 //! orders ([`leader`]).

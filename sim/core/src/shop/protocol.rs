@@ -164,3 +164,21 @@ impl Protocol for Claimed {
         Sort::Answer
     }
 }
+
+/// The answer to a read in a store with a version column: `SELECT stock, version`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(tag = "reply", rename = "stock")]
+pub(super) struct Versioned {
+    pub stock: u64,
+    pub version: u64,
+}
+
+impl Protocol for Versioned {
+    fn name(&self) -> Cow<'_, str> {
+        "reply".into()
+    }
+
+    fn sort(&self) -> Sort {
+        Sort::Answer
+    }
+}

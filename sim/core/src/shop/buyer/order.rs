@@ -130,14 +130,18 @@ impl Shop {
         self.host.work(least..=most).await;
     }
 
-    /// Whether the buyer gets its tokens from the store. A database that has the lock too issues none.
+    /// Whether the buyer gets its tokens or versions from the store. A database that has the lock too issues none.
     pub fn claims_tokens(&self) -> bool {
-        self.token_from == TokenFrom::Store && self.store.database.is_none()
+        self.token_from != TokenFrom::Lock && self.store.database.is_none()
     }
 
     /// Reads the stock under a grant with this token. Returns it with the token for the next requests.
     pub async fn read(&mut self, token: Option<u64>) -> Result<(u64, Option<u64>), Outcome> {
         if self.claims_tokens() {
+            if self.token_from == TokenFrom::Version {
+                let read = self.store.read_version().await.ok_or(Outcome::Unknown)?;
+                return Ok((read.stock, Some(read.version)));
+            }
             let claimed = self.store.claim().await.ok_or(Outcome::Unknown)?;
             return Ok((claimed.stock, Some(claimed.token)));
         }

@@ -43,7 +43,8 @@ pub(super) fn shop(keys: &mut Keys<'_, '_>, it: &mut Shop) {
                    than the newest it has seen";
     keys.shown("fencing", fencing, OneOf("fencing mode", &FENCING_MODES), &mut it.fencing);
     let from = "who issues the fencing token; with `store`, a holder gets one when it reads the stock, and \
-                the store checks it even if `fencing` is off";
+                the store checks it even if `fencing` is off; with `version`, the store checks a version \
+                column instead, which only a write raises";
     keys.key(
         "token_from",
         from,
