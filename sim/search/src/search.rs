@@ -16,7 +16,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use fencepost_faults::FaultLimits;
-use fencepost_product::{Need, Row, Then};
+use fencepost_product::{Need, Row};
 use fencepost_world::judge::{Level, ViolationKind};
 use rayon::prelude::*;
 
@@ -29,9 +29,7 @@ use crate::strategy::clocks::Noticed;
 use crate::strategy::margin::{self, Goal, Smallest};
 use crate::strategy::{Field, calm, clocks, sums};
 use crate::subject::{Facts, Subject};
-use crate::table::{
-    self, ALL_LIMITS, CUT, EVERYDAY, HOLDER_KILLED, LATE_WRITE, NO_FAULT, PAUSE, SERVER_AHEAD,
-};
+use crate::table::{self, ALL_LIMITS, CUT, EVERYDAY, LATE_WRITE, NO_FAULT, PAUSE, SERVER_AHEAD};
 
 /// A margin is searched at least up to this size. A holder that renews its lease works for at most
 /// this time, or for three leases.
@@ -92,12 +90,7 @@ impl Limits {
 
     /// Whether the user expects a row, and the faults that come with it.
     fn allow(&self, row: &Row) -> bool {
-        let comes_with = row.then.iter().filter_map(|then| match then {
-            Then::ClientKilled => Some(HOLDER_KILLED.name),
-            Then::MasterRestarts => Some(table::KILLED.name),
-            _ => None,
-        });
-        comes_with.chain([row.name]).all(|name| !self.never.contains(name))
+        table::comes_with(row).chain([row.name]).all(|name| !self.never.contains(name))
     }
 }
 

@@ -266,3 +266,12 @@ pub const ROWS: &[Row] = &[
     SERVER_SILENT,
     Row { target: Target::Follower, detail: "a later one is silent", ..SERVER_SILENT },
 ];
+
+/// Returns the cases whose faults are a part of this row.
+pub fn comes_with(row: &Row) -> impl Iterator<Item = &'static str> {
+    row.then.iter().filter_map(|then| match then {
+        Then::ClientKilled => Some(HOLDER_KILLED.name),
+        Then::MasterRestarts => Some(KILLED.name),
+        _ => None,
+    })
+}

@@ -448,7 +448,7 @@ fn show_run(
         }
         Wanted::Named(name) => {
             let check = check.rates(false);
-            let Some((report, _)) = watched(|progress, _| check.troubles(progress))? else {
+            let Some((report, _)) = watched(|progress, _| check.for_run(name, progress))? else {
                 return Ok(Ending::Interrupted);
             };
             let known = || report.run_names().join(", ");

@@ -31,6 +31,7 @@ pub mod first_failure;
 mod groups;
 mod lost_lock;
 mod margin;
+mod one_run;
 #[doc(hidden)]
 pub mod parts;
 mod probe;
@@ -228,10 +229,7 @@ impl Check {
         early: &mut dyn FnMut(&CheckReport),
     ) -> Result<CheckReport, CheckError> {
         let (scenario, pool) = (&self.question.scenario, pool(self.jobs)?);
-        match scenario.clone().but(|s| s.duration = Duration::from_millis(1)).run(0) {
-            Ok(_) | Err(Failure::Run(_)) => {}
-            Err(unfit) => return Err(HuntError::from(unfit).into()),
-        }
+        require_fit(scenario)?;
         let known = Early::default();
         let mut search = Watch::over(&pool, scenario, progress, |watch| {
             self.search(&self.question, Depth::Whole, watch)
@@ -445,6 +443,13 @@ impl Check {
             partly_run: known.and_then(|lock| lock.partly_run.clone()),
             differs: self.question.differences(),
         }
+    }
+}
+
+fn require_fit(scenario: &Scenario) -> Result<(), HuntError> {
+    match scenario.clone().but(|s| s.duration = Duration::from_millis(1)).run(0) {
+        Ok(_) | Err(Failure::Run(_)) => Ok(()),
+        Err(unfit) => Err(unfit.into()),
     }
 }
 
