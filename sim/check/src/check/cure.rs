@@ -38,6 +38,11 @@ impl Cure {
         self.settings.iter().filter_map(|it| it.split('=').next())
     }
 
+    pub fn adds_version(&self) -> bool {
+        self.keys().any(|key| key == "shop.token_from")
+            && self.question.scenario.store_has_version()
+    }
+
     /// Whether the user needs another library, or no lock at all.
     pub fn replaces_lock(&self) -> bool {
         self.keys().any(|key| key == "lock")

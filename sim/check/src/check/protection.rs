@@ -15,6 +15,8 @@ pub enum Protection {
     /// The store checks tokens, and has not had to refuse one of two holders.
     Token,
     Refusal,
+    /// The store takes a write only with the current version.
+    Version,
     /// The lock's own server takes the write.
     SameServer,
     ConditionalUpdate,
@@ -29,6 +31,7 @@ impl Protection {
                 Self::None
             }
             _ if scenario.lock.has_stock() => Self::SameServer,
+            _ if scenario.store_has_version() => Self::Version,
             // A check of writes alone refuses a stale holder only if its successor has written first.
             Fencing::Off | Fencing::Writes if !scenario.store_issues_tokens() => Self::None,
             _ if kinds.contains(&ViolationKind::TokenRegression) => Self::FallingToken,
@@ -52,6 +55,9 @@ impl Protection {
             Self::Token => ": the database checks the token of each write.",
             Self::Refusal => {
                 ". Two clients can have the lock at once, but the database refuses the one with the older token."
+            }
+            Self::Version => {
+                ". A client that has lost the lock can still write, but only if the version is unchanged since its read."
             }
             Self::SameServer => {
                 ": the lock's server refuses the write of a client that has lost the lock."

@@ -1,18 +1,19 @@
 //! Finds the smallest set of changes that reaches the accepted level, or else the best level.
 //!
 //! If a lost lock loses data, a set that protects the data comes first, although it leaves two holders. Other sets hold only
-//! while no fault exceeds the user's limits.
+//! while no fault exceeds the user's limits. A token is left out only if the other changes of its set hold without it.
+//! A version column does not shut the old holder out, so it is the fix only where a token loses data or sells nothing.
 //!
 //! A search can only raise the level of a set. So the set that looks best gets the next and dearer search, until the
 //! whole search has confirmed one. Most sets drop out at a run that has broken another set.
 //!
 //! That search takes longer than all else. So a brief answer ends with a short one if the set protects the data, and says so.
 
+mod parts;
 mod second_choice;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_models::lean::Order as _;
 use fencepost_search::table::{ALL_LIMITS, NO_FAULT};
 use fencepost_search::{Depth, Hint, Memory};
 use serde::Serialize;
@@ -59,6 +60,9 @@ pub struct Recommendation {
     /// A longer lease in the place of a token, with the faults that still lose data.
     #[serde(skip)]
     pub(super) second_choice: Option<String>,
+    /// Whether a version column in the place of the token loses no data either.
+    #[serde(skip)]
+    pub(super) is_version_enough: bool,
 }
 
 /// One change of a recommendation, as the answer shows it.
@@ -76,6 +80,8 @@ struct Candidate {
     level: Level,
     /// Whether it overlaps without any fault.
     fails_alone: bool,
+    /// Whether this is the best set without its token.
+    is_rest_of_best: bool,
     /// The margins and cases whose short search has shown nothing above its level.
     tried: BTreeSet<&'static str>,
     /// How many failing runs of other sets it has survived.
@@ -93,6 +99,20 @@ impl Candidate {
 
     fn replaces_lock(&self) -> bool {
         self.cures.iter().any(Cure::replaces_lock)
+    }
+
+    fn adds_version(&self) -> bool {
+        self.cures.iter().any(Cure::adds_version)
+    }
+
+    /// Returns the changes beside the one that protects the data.
+    fn rest(&self) -> impl Iterator<Item = &Cure> {
+        self.cures.iter().filter(|it| !it.protects)
+    }
+
+    fn is_rest_of(&self, other: &Self) -> bool {
+        self.cures.len() == other.rest().count()
+            && other.rest().all(|part| self.cures.iter().any(|it| it.change == part.change))
     }
 }
 
@@ -124,6 +144,9 @@ impl Check {
             matches!(kind, ViolationKind::Oversell | ViolationKind::TornRead)
         };
         let protecting = single.iter().filter(|it| it.protects && report.kinds.iter().any(is_lost));
+        if !report.kinds.iter().any(|it| is_lost(it) || *it == ViolationKind::NoProgress) {
+            open.retain(|it| !it.adds_version());
+        }
         let mut recent = Recent::default();
         // The first sound token mostly wins. So each later one is tried only when a set with it is the best.
         let mut repeats =
@@ -142,13 +165,28 @@ impl Check {
             let goal = |it: &Candidate| {
                 it.place_in(&protecting).map_or(self.accepted, |_| Level::Overlaps)
             };
-            let rank = |it: &&mut Candidate| {
-                let place = it.place_in(&protecting).unwrap_or(usize::MAX);
+            let rank = |it: &Candidate| {
+                let place = match it.is_rest_of_best && it.level == Level::Holds {
+                    true => 0,
+                    false => it.place_in(&protecting).unwrap_or(usize::MAX),
+                };
+                let level =
+                    if it.adds_version() { it.level.max(Level::GetsStuck) } else { it.level };
                 let first = (!protecting.is_empty())
-                    .then(|| (it.replaces_lock(), it.level.max(Level::Overlaps), place));
-                (first, it.level.max(goal(it)), it.replaces_lock(), it.fails_alone, it.cures.len())
+                    .then(|| (it.replaces_lock(), level.max(Level::Overlaps), place));
+                let levels = [level, it.level].map(|level| level.max(goal(it)));
+                (first, levels, it.replaces_lock(), it.fails_alone, it.cures.len())
             };
-            let best = open.iter_mut().min_by_key(rank)?;
+            let best = (0..open.len()).min_by_key(|it| rank(&open[*it]))?;
+            if open[best].found.is_some()
+                && open[best].place_in(&protecting).is_some()
+                && let Some(rest) =
+                    open.iter().position(|it| !it.is_rest_of_best && it.is_rest_of(&open[best]))
+            {
+                open[rest].is_rest_of_best = true;
+                continue;
+            }
+            let best = &mut open[best];
             let is_of_best = |token: &&Cure| best.cures.iter().any(|it| it.number == token.number);
             if let Some(place) = untried.iter().position(is_of_best) {
                 let token = untried.remove(place);
@@ -165,7 +203,11 @@ impl Check {
                     lease.filter(|_| self.has_second_choice && !self.is_brief).and_then(|it| {
                         self.under_longer_lease(it, report, recent.of(&it.question), watch)
                     });
-                return Some(Recommendation { second_choice, ..self.recommended(best, found) });
+                let runs = failing.entry(alike(&best.question)).or_default();
+                let is_version_enough = self.is_version_enough(best, runs, watch);
+                let cures = self.cause_first(best, report, watch);
+                let advice = self.recommended(best, &cures, found);
+                return Some(Recommendation { second_choice, is_version_enough, ..advice });
             }
             let (failing, known) =
                 (failing.entry(alike(&best.question)).or_default(), best.level.max(goal(best)));
@@ -242,6 +284,7 @@ impl Check {
             tried: BTreeSet::new(),
             replayed: 0,
             fails_alone: false,
+            is_rest_of_best: false,
             searched: None,
             found: None,
         };
@@ -327,12 +370,10 @@ impl Check {
         (level, found)
     }
 
-    fn recommended(&self, best: &Candidate, found: Findings) -> Recommendation {
+    fn recommended(&self, best: &Candidate, cures: &[Cure], found: Findings) -> Recommendation {
         let mut after =
             Self { question: best.question.clone(), ..self.clone() }.report(found, best.level);
         after.groups = groups::of(&after);
-        let mut cures = best.cures.clone();
-        cures.order_by_key(|it| !it.protects);
         let each = |part: fn(&Cure) -> &String| cures.iter().map(part).cloned().collect::<Vec<_>>();
         Recommendation {
             changes: each(|it| &it.change),
@@ -354,6 +395,7 @@ impl Check {
             has_token_of_store: best.question.scenario.store_issues_tokens(),
             after: Box::new(after),
             second_choice: None,
+            is_version_enough: false,
         }
     }
 }
@@ -361,6 +403,18 @@ impl Check {
 /// Whether a case makes the lock's servers give a token again. The user's limits do not count, because a token is
 /// there for the faults beyond them.
 fn can_repeat_token(fenced: &Question, memory: &Memory, watch: &Watch) -> bool {
+    // A shop that sells nothing meets no fault. So its token has to show its worth under a lease that outlasts the work.
+    let under_longer_lease = || {
+        let all = cures(fenced, &Assumed::default());
+        let longer = all.iter().find(|it| it.changes_lease && !it.replaces_lock())?;
+        repeats_token(&longer.question, &Memory::default(), watch)
+    };
+    let is_of_lock = !fenced.scenario.store_issues_tokens() && !fenced.scenario.lock.has_stock();
+    is_of_lock && repeats_token(fenced, memory, watch).or_else(under_longer_lease).unwrap_or(true)
+}
+
+/// `None` if the shop sells nothing, so that no run could have shown it.
+fn repeats_token(fenced: &Question, memory: &Memory, watch: &Watch) -> Option<bool> {
     let cases = case::all();
     let assumed = Assumed::default().only(|name| cases.iter().any(|row| row.name == name));
     let search = |depth, ends_above| {
@@ -378,10 +432,11 @@ fn can_repeat_token(fenced: &Question, memory: &Memory, watch: &Watch) -> bool {
     let shows_it = |depth| {
         let first = search(depth, Some(Level::GetsStuck));
         // A torn read ends that search too, and says nothing about the token.
-        repeats(&first) || first.level() == Level::LosesData && repeats(&search(depth, None))
+        let is_shown =
+            repeats(&first) || first.level() == Level::LosesData && repeats(&search(depth, None));
+        (is_shown || first.finishes_work).then_some(is_shown)
     };
-    let is_of_lock = !fenced.scenario.store_issues_tokens() && !fenced.scenario.lock.has_stock();
-    is_of_lock && (shows_it(Depth::Short) || shows_it(Depth::Pair))
+    Some(shows_it(Depth::Short)? || shows_it(Depth::Pair)?)
 }
 
 /// Returns the margins and cases that have failed or were not tried. If the lock fails without a fault, any of them may.

@@ -43,6 +43,7 @@
 //! violation.
 
 mod ending;
+mod refusals;
 mod role;
 
 use std::fmt;
@@ -52,6 +53,7 @@ pub use self::ending::Ending;
 use fencepost_models::lean::Order as _;
 
 use self::ending::ending;
+pub use self::refusals::why_tokens_were_refused;
 use self::role::Roles;
 pub use self::role::{Blow, Target};
 use crate::judge::{Hold, Violation, ViolationKind, holds};

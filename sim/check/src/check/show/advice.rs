@@ -12,10 +12,15 @@ use crate::check::question::shown;
 use crate::check::recommend::Fix;
 use crate::check::report::CheckReport;
 use crate::judge::Level;
+use crate::scenario::Recipe;
 use crate::writing::paint::{PAGE_WIDTH, printable};
 
 const NO_LOCK: &str = "You need no lock if one statement can make the whole change: \
                        `UPDATE stock SET pieces = pieces - 1 WHERE id = :id AND pieces > 0`";
+
+const VERSION: &str = "A version column is enough in the place of the token, if each write follows a read of the \
+                       same row. Your ORM may have one already. `--set shop.token_from=version` checks it, and \
+                       `--about` shows its SQL.";
 
 /// Shows the recommendation and the next commands. They follow [`brief_text`](super::brief_text).
 #[doc(hidden)]
@@ -37,7 +42,13 @@ pub fn write(screen: &mut Screen<'_>, report: &CheckReport) -> fmt::Result {
         }
         paragraph(screen, Style::new(), &format!("Note: {catch}"))?;
     }
-    result(report).map_or(Ok(()), |it| paragraph(screen, Style::new(), &it))
+    let mut closing = result(report).into_iter().chain(version(report));
+    closing.try_for_each(|it| paragraph(screen, Style::new(), &it))
+}
+
+/// Names the version column, if it can take the place of the recommended token.
+pub fn version(report: &CheckReport) -> Option<String> {
+    report.recommendation.as_ref()?.is_version_enough.then(|| VERSION.to_owned())
 }
 
 /// Returns the recommended changes, each with its heading.
@@ -91,8 +102,10 @@ pub fn side_remarks(report: &CheckReport) -> Vec<String> {
         );
         all.extend(it.second_choice.iter().map(|it| format!("Second choice: {it}.")));
     }
+    let is_new = report.lock.recipe != Recipe::ConditionalUpdate.as_str();
     all.extend(
-        (result(report).is_some() && !report.margins.is_empty()).then(|| NO_LOCK.to_owned()),
+        (is_new && result(report).is_some() && !report.margins.is_empty())
+            .then(|| NO_LOCK.to_owned()),
     );
     all
 }
