@@ -8,11 +8,14 @@ commands  Each `fencepost` command in a `sh` or `console` block ends with exit c
           `.ci/try-programs` runs those that the workflow in docs/ci.md has too.
 figures   A number in a sentence or a table is that of an output or a source file, if a comment of its page names it.
           figures.py has the form. All rows of the README's table agree with the lock report, and so do the counts of real libraries.
+fixes     The printed fix loses no data, completes orders and needs each of its parts, for twelve libraries and settings that
+          --sample draws. Only --all runs them.
 report    The lock report equals that of `fencepost check --all`, in two rows that --sample chooses. One of them is in the README.
 table     The tokens in one row of the README's table agree with new answers.
-tokens    The table of the store's token equals new hunts and searches. Only --all and --row run them.
+defences  The table of the defences equals new runs. Only its page has the SQL that `check` prints.
+tokens    The tables of the store's token and of the version column equal new hunts and searches. Only --all and --row run them.
 
-The last three parts write their tables with --write. --row names single rows, and --all takes all. Other tests compare:
+The last four parts write their tables with --write. --row names single rows, and --all takes all. Other tests compare:
 
 .ci/rust-guide                the Rust code of the README and docs/rust.md, and its traces
 cargo test                    scenario-keys.md, the models' results in releases.md, and the answers in docs/class.md
@@ -28,8 +31,10 @@ import sys
 from pathlib import Path
 
 import commands
+import defences
 import evidence
 import figures
+import fixes
 import links
 import quotes
 import report
@@ -51,8 +56,8 @@ def main():
     parser.add_argument("--sample", default="", metavar="TEXT", help="chooses the rows of the tables")
     parser.add_argument("--write", action="store_true", help="writes the rows of a table: all, or those of --row")
     options = parser.parse_args()
-    if (options.write or options.row) and options.parts not in (["report"], ["table"], ["tokens"]):
-        parser.error("--write and --row need one of the parts report, table and tokens")
+    if (options.write or options.row) and options.parts not in (["report"], ["table"], ["defences"], ["tokens"]):
+        parser.error("--write and --row need one of the parts report, table, defences and tokens")
     choice = Choice(options.row, options.all, options.part, options.sample, options.write)
     fencepost = Program(options.fencepost.resolve())
     parts = {
@@ -61,8 +66,10 @@ def main():
         "quotes": quotes.problems,
         "commands": lambda: commands.problems(fencepost, options.page),
         "figures": lambda: [*figures.problems(fencepost), *table.differences_from_report(), *evidence.problems()],
+        "fixes": lambda: fixes.problems(fencepost, choice),
         "report": lambda: report.problems(fencepost, choice),
         "table": lambda: table.problems(fencepost, choice),
+        "defences": lambda: defences.problems(fencepost, choice),
         "tokens": lambda: tokens.problems(fencepost, choice),
     }
     if unknown := set(options.parts) - set(parts):

@@ -10,6 +10,7 @@ use crate::words;
 /// `lock set-nx on redis, lease 10s, fencing off; 1 piece for 2 buyers; seed 7`.
 pub fn setting(scenario: &Scenario, seed: u64) -> String {
     let fencing = match scenario.shop.fencing {
+        _ if scenario.store_has_version() => "a version column",
         _ if scenario.store_issues_tokens() => "tokens from the store",
         fencepost_models::shop::Fencing::Off => "fencing off",
         fencepost_models::shop::Fencing::Writes => "fencing on writes",

@@ -27,6 +27,7 @@ TOKEN, ZOOKEEPER = "store checks a fencing token", "ZooKeeper's lock, and store 
 OWN_CONNECTION, ONE_CONNECTION = "data on the lock's own connection", "one connection from lock to release"
 WAIT, NO_LOCK = "a replica confirms each grant (WAIT)", "no lock: store checks and writes in one step"
 CLAIM, ONE_TRANSACTION = "store issues a fencing token", "lock and data in one transaction"
+VERSION = "store checks a version column"
 REDIS_PY, ROW_LOCK = "redis-py --set timeout=1", "django-select-for-update --set stock_in=store"
 
 # The arguments of `check`, the cure, its experiment, and the further arguments of that.
@@ -35,6 +36,8 @@ EXPERIMENTS = [
     (REDIS_PY, TOKEN, in_python.paused_holder, "redis-py", "mariadb"),
     (REDIS_PY, CLAIM, in_python.paused_holder, "redis-py", "postgresql"),
     (REDIS_PY, CLAIM, in_python.paused_holder, "redis-py", "mariadb"),
+    (REDIS_PY, VERSION, in_python.paused_holder, "redis-py", "postgresql"),
+    (REDIS_PY, VERSION, in_python.paused_holder, "redis-py", "mariadb"),
     ("python-redis-lock --set expire=1", TOKEN, in_python.paused_holder, "python-redis-lock", "postgresql"),
     ("kazoo", TOKEN, in_python.paused_holder, "kazoo", "mariadb"),
     (REDIS_PY, ZOOKEEPER, in_python.paused_holder, "zookeeper", "postgresql"),
@@ -69,6 +72,7 @@ EXPERIMENTS = [
 EVERY_ORDER = [
     (REDIS_PY, TOKEN, *interleavings.FENCE),
     (REDIS_PY, CLAIM, *interleavings.CLAIM),
+    (REDIS_PY, VERSION, *interleavings.VERSION),
     (REDIS_PY, NO_LOCK, *interleavings.ONE_STATEMENT),
     (ROW_LOCK, ONE_TRANSACTION, *interleavings.ROW_LOCK),
 ]

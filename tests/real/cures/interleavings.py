@@ -63,6 +63,7 @@ FENCE = WITH_TOKENS, [
     ("0 rows, another", RISING),
 ]
 CLAIM = WITHOUT_TOKENS, [("BEGIN;", TWO), (r" \+ 1", TWO), (WRITE_GUARD, TWO), ("0 rows, another", TWO)]
+VERSION = WITHOUT_TOKENS, [(r" \+ 1", TWO), (" AND version = :version", TWO), ("0 rows, another", TWO)]
 # Random values have no order, and each buyer has its own.
 RANDOM = Case("random", ("f3a9", "07c1"))
 CHECK_AND_SET = [
@@ -113,7 +114,7 @@ class Buyer:
 class Run:
     def __init__(self, database, threads, cursors, code, case):
         self.database, self.threads, self.sent = database, threads, []
-        token = f", token = {STORED_TOKEN}" if "token" in code else ""
+        token = "".join(f", {column} = {STORED_TOKEN}" for column in ("token", "version") if column in code)
         database.admin.execute(f"UPDATE stock SET pieces = {case.pieces}{token}")
         for cursor in cursors if case.before else []:
             cursor.execute(case.before)

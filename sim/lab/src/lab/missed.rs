@@ -30,6 +30,12 @@ pub fn why(scenario: &Scenario, outcome: &Outcome) -> Option<(&'static str, Stri
     });
     if let Some((id, buyer, is_write)) = refusal {
         let (what, name) = (if is_write { "order" } else { "read" }, history.name(buyer));
+        if scenario.store_has_version() {
+            let why = format!(
+                "The store refuses the {what} of {name}, because it has taken a write since that buyer's read"
+            );
+            return Some(("The version holds.", why));
+        }
         let is_rightful = moments::holders(history, id).last() == Some(&name);
         if is_rightful
             && scenario.store_issues_tokens()

@@ -129,6 +129,9 @@ fn cause(change: &str, edited: &Edited) -> String {
         "shop.buyers" => format!("with {value} {}", if value == "1" { "buyer" } else { "buyers" }),
         "shop.stock" => format!("with {value} {}", if value == "1" { "piece" } else { "pieces" }),
         "shop.work" => format!("if the work of a buyer takes {}", with_space(value)),
+        "shop.token_from" if value == "version" => {
+            "if the store checks a version column".to_owned()
+        }
         "shop.token_from" => format!("if the {value} issues the tokens"),
         "shop.fencing" => match value {
             "off" => "without fencing".to_owned(),

@@ -117,10 +117,16 @@ mod tests {
 
     #[test]
     fn the_manual_has_the_same_definition_statements_and_counts() {
-        let page = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/class.md");
-        let page = std::fs::read_to_string(page).unwrap();
+        let docs = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs");
+        let [page, fencing] = ["class.md", "reference/fencing.md"]
+            .map(|it| std::fs::read_to_string(docs.join(it)).unwrap());
         for check in [WRITE, READ, CLAIM, CHECK_AND_SET] {
-            assert!(page.contains(check.sql) && check.sql.lines().count() == 3, "{}", check.sql);
+            assert_eq!(check.sql.lines().count(), 3, "{}", check.sql);
+            let sql = check.sql.replace("-- 0 rows: stop", "").replace("item", "id");
+            for statement in sql.split_inclusive(';') {
+                let statement = statement.split_whitespace().collect::<Vec<_>>().join(" ");
+                assert!(fencing.contains(&statement), "{statement}");
+            }
         }
         let table = waste(find(NO_LOCK).unwrap()).unwrap();
         assert!(page.contains(&table), "docs/class.md needs:\n{table}");

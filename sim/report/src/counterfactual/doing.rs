@@ -67,7 +67,8 @@ fn content(history: &History, id: MessageId) -> String {
 }
 
 fn noted(history: &History, note: &Note) -> String {
-    let with = |token: &Option<u64>| token.map(|it| format!(", token {it}")).unwrap_or_default();
+    let word = history.token_word();
+    let with = |token: &Option<u64>| token.map(|it| format!(", {word} {it}")).unwrap_or_default();
     match note {
         Note::Acquiring { lock, .. } => format!("waits for {lock}"),
         Note::Acquired { lock, token, .. } => {
@@ -85,7 +86,7 @@ fn noted(history: &History, note: &Note) -> String {
             let (from, request) = (history.name(*from), if *write { "write" } else { "read" });
             match token {
                 Some(token) => {
-                    format!("refuses a {request} of {from}: its token {token} is behind {mark}")
+                    format!("refuses a {request} of {from}: its {word} {token} is behind {mark}")
                 }
                 None => format!("refuses a {request} of {from}: it has no token"),
             }

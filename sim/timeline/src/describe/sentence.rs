@@ -127,6 +127,9 @@ fn say_note(state: &State<'_>, record: &Record, note: &Note) -> Option<Sentence>
         Note::OrderRefused { mark: 0, .. } => {
             (Quiet, None, format!("{name} gives its order up: it has no token"))
         }
+        Note::OrderRefused { mark, .. } if state.history().has_versions() => {
+            (Quiet, None, format!("{name} gives its order up: the version is {mark} by now"))
+        }
         Note::OrderRefused { mark, .. } => {
             (Quiet, None, format!("{name} gives its order up: token {mark} was there before"))
         }
@@ -152,7 +155,7 @@ fn say_note(state: &State<'_>, record: &Record, note: &Note) -> Option<Sentence>
             (Notable, None, text)
         }
         Note::WriteTaken { from, before, after, token, .. } => {
-            let (from, token) = (state.name(*from), with_token(*token));
+            let (from, token) = (state.name(*from), of_write(state, *token));
             (
                 Ordinary,
                 None,
@@ -162,7 +165,9 @@ fn say_note(state: &State<'_>, record: &Record, note: &Note) -> Option<Sentence>
         Note::Fenced { from, write, token, mark } => {
             let (what, from) = (if *write { "write" } else { "read" }, state.name(*from));
             let why = match token {
-                Some(token) => format!("its token {token} is behind {mark}"),
+                Some(token) => {
+                    format!("its {} {token} is behind {mark}", state.history().token_word())
+                }
                 None => "it has no token".to_owned(),
             };
             (Notable, Some(Glyph::Refused), format!("{name} refuses a {what} of {from}: {why}"))
@@ -172,7 +177,7 @@ fn say_note(state: &State<'_>, record: &Record, note: &Note) -> Option<Sentence>
             (Notable, None, format!("{name} knows that order of {from} already, and takes nothing"))
         }
         Note::StockWritten { from, before, after, token, .. } => {
-            let (from, token) = (state.name(*from), with_token(*token));
+            let (from, token) = (state.name(*from), of_write(state, *token));
             let text = format!("{name} takes a write of {from}{token}: stock {before}→{after}");
             (Ordinary, None, text)
         }
@@ -233,14 +238,14 @@ fn say_note(state: &State<'_>, record: &Record, note: &Note) -> Option<Sentence>
         Note::Sharing { .. } | Note::Permitted { .. } => return None,
         Note::StockServed { .. } => {
             let (to, token) = state.history().claim_in(note)?;
+            let text = match state.history().has_versions() {
+                true => format!("{name} shows version {token} to {}", state.name(to)),
+                false => format!("{name} issues token {token} to {}", state.name(to)),
+            };
             // Under two holders, the order of the claims decides whom the store refuses.
             let has_rival =
                 state.roles.clients.iter().any(|it| *it != to && state.held_by(*it).is_some());
-            (
-                if has_rival { Notable } else { Ordinary },
-                None,
-                format!("{name} issues token {token} to {}", state.name(to)),
-            )
+            (if has_rival { Notable } else { Ordinary }, None, text)
         }
         note => {
             let sign =
@@ -260,6 +265,14 @@ fn obstacle(state: &State<'_>, message: MessageId) -> String {
         "meets the cut, and waits".to_owned()
     } else {
         "waits behind what has not got through yet".to_owned()
+    }
+}
+
+/// Shows the token of a write that the store takes, or the step of its version.
+fn of_write(state: &State<'_>, token: Option<u64>) -> String {
+    match token.filter(|_| state.history().has_versions()) {
+        Some(version) => format!(", version {version}→{}", version + 1),
+        None => with_token(token),
     }
 }
 

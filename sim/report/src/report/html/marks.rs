@@ -34,12 +34,16 @@ pub fn mark(state: &State<'_>, tokens: &Tokens, id: RecordId, record: &Record) -
 }
 
 fn of_note(state: &State<'_>, tokens: &Tokens, note: &Note) -> Option<(&'static str, String)> {
-    let token = |token: &Option<u64>| token.map(|token| format!("token {}", tokens.short(token)));
+    let word = state.history().token_word();
+    let token = |token: &Option<u64>| token.map(|token| format!("{word} {}", tokens.short(token)));
     Some(match note {
         Note::Acquired { token: with, .. } => (
             "granted",
             token(&state.history().lock_token(*with)).unwrap_or_else(|| "gets the lock".to_owned()),
         ),
+        Note::StockServed { token: with, .. } if state.history().has_versions() => {
+            ("read", token(with)?)
+        }
         Note::StockServed { .. } => {
             ("granted", format!("issues token {}", tokens.short(state.history().claim_in(note)?.1)))
         }
