@@ -1,0 +1,312 @@
+//! The steps of the lock servers: how a grant is copied, kept or lost.
+
+use crate::owners::{Asker, End, Lost};
+use fencepost_models::machine::NodeId;
+use fencepost_models::note::Note;
+
+use super::super::machines::Rank;
+use super::{Fate, Need, Spot, Teller, Tone, arrow, arrows_to};
+use crate::describe::View as _;
+
+impl Teller<'_, '_> {
+    pub(super) fn of_server(&mut self, note: &Note) {
+        let server = self.record.node;
+        for lost in self.machines.state.owners.lost().to_vec() {
+            self.loss(&lost);
+        }
+        if !self.machines.state.roles.servers.contains(&server) {
+            return;
+        }
+        let holder = self.holder.as_ref().map(|it| it.0);
+        let has_lock = holder.is_some_and(|it| self.machines.grant_of(server, it).is_some());
+        if let Some(holder) = holder.filter(|_| has_lock) {
+            self.copy_arrives(holder);
+        }
+        self.old_lock_returns();
+        match Rank::after(note) {
+            Some(Rank::Master) => self.promotion(holder.filter(|it| self.believes(*it)), has_lock),
+            Some(Rank::Leader) if self.machines.state.roles.servers.len() == 1 => {}
+            // The first election is no news.
+            Some(Rank::Leader) if self.steps.iter().any(|it| it.tone == Tone::Fault) => {
+                self.election(holder.filter(|it| self.believes(*it)));
+            }
+            _ => {}
+        }
+    }
+
+    fn election(&mut self, holder: Option<NodeId>) {
+        let (leader, first) = (self.record.node, self.first);
+        let head = self.machines.queue(leader).and_then(|it| it.first()?.client);
+        let mut text = format!("the servers elect {} as their leader", self.name(leader));
+        let kept = holder.filter(|it| head == Some(*it));
+        text.extend(kept.map(|it| format!(". It has the lock of {} in its log", self.name(it))));
+        let step = self.add(if kept.is_some() { Need::Cause } else { Need::Detail }, &text);
+        step.topic = Some(("election", first));
+    }
+
+    /// Returns the replicas that copy the key of a grant.
+    pub(super) fn replicas_with_copies(&self, client: NodeId, grantors: &[NodeId]) -> Vec<NodeId> {
+        let machines = &self.machines;
+        let has_key =
+            |it: &&NodeId| machines.grant_of(**it, client).is_some_and(|it| machines.is_key(&it));
+        let Some(master) = grantors.iter().find(has_key) else { return Vec::new() };
+        let follows = |replica: &NodeId| {
+            machines.rank(*replica) == Some(Rank::Replica)
+                && machines.followed.get(replica) == Some(master)
+        };
+        machines.state.roles.servers.iter().copied().filter(follows).collect()
+    }
+
+    /// A server has got the holder's lock from its master or from its own disk.
+    fn copy_arrives(&mut self, holder: NodeId) {
+        let (server, first) = (self.record.node, self.first);
+        let (name, whose) = (self.name(server), self.name(holder));
+        if let Some(known) = self.restarted.iter().position(|it| it.0 == server) {
+            let step = &mut self.steps[self.restarted.remove(known).1];
+            (step.record, step.at, step.tone) = (self.id, self.record.at, Tone::Good);
+            step.text = format!("{name} has started again, and still has the lock of {whose}.");
+        }
+        let master = self.holder.as_ref().and_then(|it| it.1.first().copied());
+        if let Some(master) = master.filter(|_| self.uncopied.contains(&server)) {
+            self.uncopied.retain(|it| *it != server);
+            let asked = self.focus.turn(holder, self.id).map_or(first, |it| it.asked);
+            let step = self.add(Need::Detail, &format!("{name} gets its copy of the lock"));
+            step.arrows.push(arrow(Spot::Node(master), Spot::Node(server), "copy", Fate::Arrives));
+            step.topic = Some(("copy", asked));
+        }
+    }
+
+    /// A replica has lost a lock. That is a step if its master has restarted or was promoted without that lock.
+    fn copy_goes(&mut self, owner: NodeId) {
+        let (replica, first) = (self.record.node, self.first);
+        let has_forgotten = |master: &NodeId| {
+            self.promoted == Some(*master) || self.restarted.iter().any(|it| it.0 == *master)
+        };
+        let master = self.machines.followed.get(&replica).copied().filter(has_forgotten);
+        let Some(master) = master.filter(|_| self.believes(owner)) else { return };
+        let [name, source, whose] = [replica, master, owner].map(|it| self.name(it));
+        let text =
+            format!("{name} copies all data from {source}, so it loses the lock of {whose} too");
+        let step = self.add(Need::Cause, &text);
+        step.arrows = arrows_to(replica, &[master], "all data", Fate::Arrives);
+        (step.tone, step.topic) = (Tone::Fault, Some(("wiped", first)));
+    }
+
+    /// A server that starts has found a lock on its disk whose client does not hold it.
+    fn old_lock_returns(&mut self) {
+        let (server, state) = (self.record.node, &self.machines.state);
+        let is_unasked = state.history().brought_by(self.record).is_none();
+        let loaded = self
+            .machines
+            .grants(server)
+            .into_iter()
+            .find(|it| is_unasked && self.machines.is_key(it) && it.said == self.id);
+        if let Some(owner) =
+            loaded.and_then(|it| state.owners.owner(&it)).filter(|it| !self.believes(*it))
+        {
+            let text = format!(
+                "{} loads an old lock of {} from its disk",
+                self.name(server),
+                self.name(owner)
+            );
+            self.add(Need::Cause, &text).tone = Tone::Fault;
+        }
+    }
+
+    pub(super) fn promotion(&mut self, holder: Option<NodeId>, has_lock: bool) {
+        let server = self.record.node;
+        let master = self.holder.as_ref().and_then(|it| it.1.first().copied());
+        let is_lost = holder.is_some() && self.uncopied.contains(&server);
+        self.promoted = is_lost.then_some(server);
+        let cause = self.steps.iter().rfind(|it| it.tone == Tone::Fault || it.need == Need::Turn);
+        if let Some((master, cause)) =
+            master.zip(cause.map(|it| (it.record, it.at))).filter(|_| is_lost)
+        {
+            let replicas = std::mem::take(&mut self.uncopied);
+            let names: Vec<String> = replicas.iter().map(|it| self.name(*it).to_owned()).collect();
+            let step = self.add(
+                Need::Cause,
+                &format!("the copy of the lock does not reach {}", names.join(" or ")),
+            );
+            (step.record, step.at, step.tone) = (cause.0, cause.1, Tone::Fault);
+            step.about = replicas.into_iter().map(Spot::Node).collect();
+            step.arrows = step
+                .about
+                .iter()
+                .map(|it| arrow(Spot::Node(master), *it, "copy", Fate::Lost))
+                .collect();
+        }
+        let knows = match holder.map(|it| self.name(it)) {
+            Some(name) if has_lock => format!(", and has the lock of {name}"),
+            Some(name) => format!(", and does not have the lock of {name}"),
+            None => String::new(),
+        };
+        let (state, name) = (&self.machines.state, self.name(server));
+        let sentinel =
+            state.brought_by(self.record).map(|it| it.from).filter(|it| state.is_watcher(*it));
+        let by = sentinel.map(|it| format!(" by {}", self.name(it))).unwrap_or_default();
+        let need = if self.id < self.first { Need::Aside } else { Need::Cause };
+        let is_server = |it: &NodeId| state.roles.servers.contains(it) || state.is_watcher(*it);
+        let faults = self.faults_so_far(&|sides| sides.iter().all(|it| it.iter().any(is_server)));
+        self.promotions.push(self.id);
+        let step = self.add(need, &format!("{name} is promoted to master{by}{knows}"));
+        step.rests_on = faults;
+        step.arrows = arrows_to(server, sentinel.as_slice(), "promote", Fate::Arrives);
+    }
+
+    /// An old master learns of the new one. Its clients move there.
+    pub(super) fn demotion(&mut self, master: NodeId) {
+        let [old, new] = [self.record.node, master].map(|it| self.name(it));
+        let promotions = self.promotions.clone();
+        let text = format!(
+            "the old master {old} becomes a replica of {new}, so its own grants count no more"
+        );
+        self.add(Need::Cause, &text).rests_on = promotions;
+    }
+
+    /// A fault may kill a server. The client of its grant may not have the answer yet.
+    pub(super) fn note_grant_at_stake(&mut self) {
+        let (server, owners) = (self.record.node, &self.machines.state.owners);
+        if self.machines.state.is_down(server) {
+            return;
+        }
+        let grants = self.machines.grants(server);
+        let mut clients = grants.iter().filter_map(|it| owners.owner(it));
+        self.died_with.insert(server, clients.find(|it| self.focus.turn(*it, self.id).is_some()));
+    }
+
+    pub(super) fn restart(&mut self) {
+        let (server, name) = (self.record.node, self.name(self.record.node));
+        // The other servers of a group with a leader have the lock too.
+        let is_alone = self.machines.rank(server).is_none_or(|it| it == Rank::Master);
+        let holder = self.holder.as_ref().filter(|it| is_alone && it.1.contains(&server));
+        let holder = holder.map(|it| it.0).filter(|it| self.believes(*it));
+        let orders_later = |client: &NodeId| {
+            is_alone
+                && self.focus.turn(*client, self.id).is_some_and(|it| it.ordered > Some(self.id))
+        };
+        let Some(holder) =
+            holder.or(self.died_with.get(&server).copied().flatten().filter(orders_later))
+        else {
+            let is_server = self.machines.state.roles.servers.contains(&server);
+            let need = if is_server && (is_alone || self.first < self.id) {
+                Need::Cause
+            } else {
+                Need::Aside
+            };
+            self.add(need, &format!("{name} starts again"));
+            return;
+        };
+        self.restarted.push((server, self.steps.len()));
+        let text =
+            format!("{name} starts again, and has forgotten the lock of {}", self.name(holder));
+        self.add(Need::Turn, &text).tone = Tone::Fault;
+    }
+
+    fn loss(&mut self, lost: &Lost<'_>) {
+        let (server, owners) = (self.record.node, &self.machines.state.owners);
+        let Some(owner) = owners.owner(&lost.grant) else { return };
+        if self.machines.rank(server) == Some(Rank::Replica) {
+            return self.copy_goes(owner);
+        }
+        // A leader can come back to a grant of an earlier turn.
+        let current = self.focus.turn(owner, self.id).filter(|_| self.believes(owner));
+        // The key of an earlier turn on an old master is not the lock that the client has now.
+        let is_old = self.machines.is_replaced(server);
+        let current = current.filter(|it| !is_old || it.asked < lost.grant.said);
+        let turn = current.or(self.focus.turn(owner, lost.grant.granted)).map(|it| it.asked);
+        let Some(turn) = turn else { return };
+        let (name, whose) = (self.name(server), self.name(owner));
+        let remover = owners.remover(self.record, lost).and_then(|it| owners.client(it));
+        let rival = remover.filter(|it| *it != owner);
+        let is_master = |it: &&NodeId| self.machines.rank(**it) == Some(Rank::Master);
+        let mut masters = self.machines.state.roles.servers.iter().filter(is_master);
+        let heir = masters.find(|it| self.machines.grant_of(**it, owner).is_some()).copied();
+        if let Some(heir) =
+            heir.filter(|_| remover.is_none() && matches!(lost.end, End::Removed { .. }))
+        {
+            let text = format!("the lock of {whose} moves from {name} to {}", self.name(heir));
+            let moved = arrow(Spot::Node(server), Spot::Node(heir), "the lock", Fate::Arrives);
+            self.add(Need::Cause, &text).arrows.push(moved);
+            self.uncopied = self.replicas_with_copies(owner, &[heir]);
+            self.uncopied.retain(|it| self.machines.grant_of(*it, owner).is_none());
+            self.holder = Some((owner, vec![heir]));
+            return;
+        }
+        // The same loss on the next server extends the step.
+        let topic = Some(("loss", turn));
+        let mut about = self
+            .steps
+            .pop_if(|it| it.topic == topic && remover.is_none())
+            .map(|it| it.about)
+            .unwrap_or_default();
+        about.retain(|it| *it != Spot::Node(server));
+        about.push(Spot::Node(server));
+        let place =
+            if about.len() > 1 { format!("{} servers", about.len()) } else { name.to_owned() };
+        // The release of an earlier attempt can arrive after the next grant.
+        let is_late = matches!(
+            (owners.remover(self.record, lost), lost.grant.asker),
+            (Some(Asker::Request(release)), Some(Asker::Request(request))) if release.sent < request.sent
+        );
+        let is_copy_of_earlier = lost.grant.said < turn
+            && self.promotions.iter().any(|it| lost.grant.said < *it)
+            && !is_old;
+        let has_queue = self.machines.queue(server).is_some();
+        let text = match (lost.end, rival) {
+            (End::Removed { .. }, Some(rival)) => {
+                format!("{} removes the lock of {whose} on {place}", self.name(rival))
+            }
+            (End::Removed { .. }, None) if !self.believes(owner) && !is_late => return,
+            (End::Removed { .. }, None) if remover.is_some() => {
+                format!("a request of {whose} removes its own lock on {place}")
+            }
+            (End::Removed { .. } | End::Forgotten, _) => {
+                format!("{whose} loses its lock on {place}")
+            }
+            (End::Expired, _) if is_copy_of_earlier => {
+                format!("an earlier lock of {whose}, which {name} had copied, runs out there")
+            }
+            (End::Expired, _) => format!("the lease of {whose} runs out on {place}"),
+            (End::Evicted, _) => format!("{name} evicts the lock of {whose} to free memory"),
+            (End::SessionExpired, _) if self.has_left(owner, &lost.grant) => {
+                format!(
+                    "{whose} has opened a new session. {name} ends the old one and takes its lock away"
+                )
+            }
+            (End::SessionExpired, _) if has_queue => {
+                let listener = self.name(self.listener(owner));
+                let leader =
+                    if listener == name { "It".to_owned() } else { format!("The leader {name}") };
+                format!(
+                    "{listener} gets no heartbeat from {whose}. {leader} ends the session and takes the lock away"
+                )
+            }
+            (End::SessionExpired, _) => {
+                format!("{name} ends the session of {whose} and takes its lock away")
+            }
+        };
+        let unaware = if self.believes(owner) && !is_copy_of_earlier {
+            format!(", but {whose} does not know it")
+        } else {
+            String::new()
+        };
+        // An earlier loss on other servers stays a step.
+        self.steps.iter_mut().filter(|it| it.topic == topic).take(1).for_each(|it| it.topic = None);
+        let is_known = self.focus.turns.iter().all(|it| it.began.is_some_and(|it| it < self.id));
+        let is_unheard = has_queue && lost.end == End::SessionExpired;
+        let arrows = if is_unheard {
+            self.heartbeats(owner)
+        } else {
+            arrows_to(server, rival.as_slice(), "remove", Fate::Arrives)
+        };
+        // A fault has delayed the request that removes the lock.
+        let faults =
+            self.faults_so_far(&|sides| remover.is_some_and(|it| sides.concat().contains(&it)));
+        let step = self.add(if is_known { Need::Aside } else { Need::Turn }, &(text + &unaware));
+        step.rests_on = faults;
+        (step.about, step.topic, step.tone) = (about, topic, Tone::Fault);
+        (step.arrows, step.is_expiry) =
+            (arrows, matches!(lost.end, End::Expired | End::SessionExpired));
+    }
+}
