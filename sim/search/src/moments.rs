@@ -6,10 +6,14 @@
 //! poll.
 //!
 //! Messages between two servers give no moments.
+//!
+//! The budgets count only events, and a client can poll for hours. So no function here may go through
+//! all moments again for each moment.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use fencepost_core::lookup::Lookup;
 use fencepost_core::machine::NodeId;
 use fencepost_core::message::Sort;
 use fencepost_core::note::Note;
@@ -156,16 +160,15 @@ pub fn races(all: &[Moment], within: Duration) -> Vec<[Moment; 2]> {
     coming.sort_by_key(|it| it.unread_until);
     let mut known = BTreeSet::new();
     let mut is_race = |first: &Moment, second: &Moment| {
-        let is_follow_up = |request: &Moment| {
-            request.kind.phase == Phase::Sent
-                && request.peer == second.peer
-                && (first.unread_until..second.at).contains(&request.at)
-        };
+        let later = &all[all.partition_point(|it| it.at < first.unread_until)..];
+        let mut between = later.iter().take_while(|it| it.at < second.at);
+        let is_follow_up =
+            |request: &Moment| request.kind.phase == Phase::Sent && request.peer == second.peer;
         let are_different = first.kind != second.kind && first.peer != second.peer;
         let are_close = second.unread_until < first.unread_until + within;
         are_different
             && are_close
-            && !all.iter().any(is_follow_up)
+            && !between.any(is_follow_up)
             && known.insert((first.kind.clone(), second.kind.clone()))
     };
     let races = coming.windows(2).filter(|two| is_race(two[0], two[1]));
@@ -178,9 +181,11 @@ pub fn timed_request(all: &[Moment], repeats_from: Duration) -> Option<String> {
     let late =
         || all.iter().filter(|it| it.at >= repeats_from && it.kind.phase == Phase::BeforeSending);
     // A name can stand for several kinds, such as a renewal with and without the lock.
-    let is_rare = |name: &str| late().filter(|it| it.kind.name == name).count() <= 2 * RARE;
+    let mut counts: Lookup<&str, usize> = Lookup::default();
+    late().for_each(|it| *counts.get_or_default(&it.kind.name) += 1);
+    let is_rare = |name| counts.get(&name).is_some_and(|count| *count <= 2 * RARE);
     let mut timed = late().filter(|it| it.is_timed && !it.kind.is_of_store);
-    timed.find(|it| is_rare(&it.kind.name)).map(|it| it.kind.name.clone())
+    timed.find(|it| is_rare(it.kind.name.as_str())).map(|it| it.kind.name.clone())
 }
 
 /// The parts of a [`Kind`] that the message decides. The default stands for no message.
@@ -346,5 +351,34 @@ impl Finder<'_> {
             follows_disk: phase == Phase::Coming
                 && self.last_disk == Some(DiskDone { server: peer, at: at - INSTANT }),
         });
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A count for each poll would take minutes.
+    #[test]
+    fn a_rare_request_is_found_after_a_day_of_polls() {
+        let request = |second, name: &str| Moment {
+            at: Duration::from_secs(second),
+            unread_until: Duration::from_secs(second),
+            kind: Kind {
+                phase: Phase::BeforeSending,
+                state: State::Waiting,
+                name: name.to_owned(),
+                is_of_store: false,
+            },
+            peer: String::new(),
+            own_server: None,
+            is_queued: true,
+            follows_input: false,
+            is_timed: true,
+            follows_disk: false,
+        };
+        let polls = (0..86_400).map(|second| request(second, "poll"));
+        let all = Vec::from_iter(polls.chain([request(86_400, "renew")]));
+        assert_eq!(timed_request(&all, Duration::ZERO).as_deref(), Some("renew"));
     }
 }

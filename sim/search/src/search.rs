@@ -105,6 +105,7 @@ pub struct Findings {
     pub bases: u64,
     pub moments: u64,
     pub runs: u64,
+    pub events: u64,
 }
 
 impl Findings {
@@ -125,6 +126,7 @@ impl Findings {
         let of_margins = self.margins.iter().map(|(_, margin)| &margin.tally);
         let tallies = of_margins.chain(self.cases.iter().map(|(_, case)| &case.tally));
         self.runs = tallies.clone().map(|it| it.runs).sum();
+        self.events = tallies.clone().map(|it| it.events).sum();
         let pairs = tallies.map(|it| it.pairs).max().unwrap_or_default();
         let used = field.pairs[..pairs].iter().flatten().chain(field.extra).chain(field.races);
         let has_tried_faults = pairs > 0;

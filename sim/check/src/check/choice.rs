@@ -139,5 +139,6 @@ fn weakness(name: &str, check: &CheckReport) -> Option<String> {
         None if check.is_advised => " The check has found no fix for that.".to_owned(),
         None => String::new(),
     };
-    Some(format!("{name} {}{cause}.{fix}", in_words(check.level)))
+    let lacks: String = check.over_budget.iter().flat_map(|it| [" ", it]).collect();
+    Some(format!("{name} {}{cause}.{fix}{lacks}", in_words(check.level)))
 }

@@ -41,6 +41,8 @@ pub struct Findings {
     pub cases: Vec<Case>,
     pub random: RandomRuns,
     pub tried: Tried,
+    /// The events of the margins and cases, as their budgets count them.
+    pub events: u64,
     /// The cases that were not tried, because a brief answer would not name them.
     pub unnamed: Vec<&'static str>,
     /// For each hold, where faults have broken the lock.
@@ -79,6 +81,7 @@ impl Findings {
         self.tried.base_runs += other.tried.base_runs;
         self.tried.moments += other.tried.moments;
         self.tried.runs += other.tried.runs;
+        self.events += other.events;
         other.tried.left_out.retain(|it| !self.tried.left_out.contains(it));
         self.tried.left_out.append(&mut other.tried.left_out);
         self.finishes_work &= other.finishes_work;
@@ -229,6 +232,7 @@ impl<'s> Search<'s> {
                 .left_out
                 .extend(all.failure.iter().map(|why| format!("the random faults: {why}")));
         }
+        watch.count_events(all.events);
         all.protection = Protection::of(&self.base, &all.kinds, runner.has_refused());
         all
     }
@@ -340,6 +344,7 @@ impl<'s> Search<'s> {
             margins,
             cases,
             tried,
+            events: found.events,
             failing,
             hints: vec![found.hints(hold)],
             kinds,

@@ -20,6 +20,7 @@
 
 mod answer;
 mod assume;
+mod budget;
 mod case;
 mod catalogue;
 mod cause;
@@ -71,6 +72,7 @@ pub use self::question::{NoQuestion, Question};
 pub use self::random::{RandomRun, RandomRuns};
 use self::rates::measure;
 pub use self::rates::{Trouble, TroubleReport, Worst};
+use self::recommend::MOST_WHOLE_SEARCHES;
 pub use self::recommend::Recommendation;
 pub use self::report::{Base, CheckReport, Cost, CureReport, GroupReport, LockReport, Tried};
 use self::runner::{Watch, pool, threads};
@@ -103,6 +105,7 @@ pub struct Check {
     accepted: Level,
     has_second_choice: bool,
     is_brief: bool,
+    budget: budget::Budget,
 }
 
 /// The reasons why a check has no answer.
@@ -131,6 +134,7 @@ impl Check {
             accepted: Level::Holds,
             has_second_choice: true,
             is_brief: false,
+            budget: budget::USUAL,
         }
     }
 
@@ -297,6 +301,8 @@ impl Check {
                 .chain(&unused)
                 .map(Warning::to_string)
                 .collect(),
+            over_budget: Vec::new(),
+            events: found.events,
             assumed: self.assumed.clone(),
             accepted: self.accepted,
             recommendation: None,
@@ -330,9 +336,17 @@ impl Check {
     ) -> Result<(), CheckError> {
         let (pool, scenario) = (pool(self.jobs)?, &self.question.scenario);
         if report.level > self.accepted.max(Level::NotJudged) {
-            report.recommendation =
-                Watch::over(&pool, scenario, progress, |watch| self.recommendation(report, watch))?;
-            report.is_advised = true;
+            let is_too_long = report.events > self.budget.fix / MOST_WHOLE_SEARCHES as u64;
+            let check = self.clone().brief(self.is_brief || is_too_long);
+            let search = |watch: &Watch| (check.recommendation(report, watch), watch.events());
+            let (fix, events) = Watch::over(&pool, scenario, progress, search)?;
+            if events > self.budget.fix {
+                report.over_budget.push(budget::NO_FIX.to_owned());
+            }
+            if !self.is_brief && fix.as_ref().is_some_and(|it| !it.is_confirmed) {
+                report.over_budget.push(budget::SHORT_FIX.to_owned());
+            }
+            (report.recommendation, report.is_advised) = (fix, true);
         }
         report.cost.get_or_insert_with(|| self.cost(scenario, &pool));
         Ok(())
@@ -358,9 +372,13 @@ impl Check {
                 search.hints = &report.hints;
                 search.run(watch)
             };
-            cures.par_iter().map(of).collect()
+            let batches = cures.chunks(budget::CURES_AT_ONCE);
+            let in_budget = batches.take_while(|_| watch.events() <= self.budget.cures);
+            in_budget.flat_map(|batch| batch.par_iter().map(of).collect::<Vec<_>>()).collect()
         };
         let all: Vec<Findings> = Watch::over(&pool, scenario, progress, all)?;
+        let untried: Vec<&str> = cures[all.len()..].iter().map(|it| it.change.as_str()).collect();
+        report.over_budget.extend((!untried.is_empty()).then(|| budget::untried(&untried)));
         let mut series = Series::new(self.rate_seeds(), Some(threads(self.jobs)), progress);
         let mut ranked = Vec::new();
         for (Cure { change, is_own, settings, catch, code, question, .. }, found) in

@@ -29,7 +29,7 @@ use crate::scenario::Scenario;
 const MOST_CHANGES: usize = 4;
 
 /// After so many whole searches, the best of their sets wins.
-const MOST_WHOLE_SEARCHES: usize = 4;
+pub const MOST_WHOLE_SEARCHES: usize = 4;
 
 /// The changes that a check recommends.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -39,7 +39,7 @@ pub struct Recommendation {
     pub changes: Vec<String>,
     /// The same changes as arguments of `--set`.
     pub settings: Vec<String>,
-    /// The level after the changes, from the whole search.
+    /// The level after the changes, from the whole search if that fits the budget.
     pub level: Level,
     pub groups: Vec<GroupReport>,
     pub code: String,
@@ -50,7 +50,7 @@ pub struct Recommendation {
     pub(super) fixes: Vec<Fix>,
     #[serde(skip)]
     pub(super) replaces_lock: bool,
-    /// Whether the whole search has given the level. Only a brief answer may have had a short one.
+    /// Whether the whole search has given the level.
     #[serde(skip)]
     pub(super) is_confirmed: bool,
     #[serde(skip)]
@@ -160,7 +160,8 @@ impl Check {
         let mut failing = BTreeMap::from([(alike(&self.question), report.failing.clone())]);
         let mut searches = 0;
         loop {
-            open.retain(|it| it.found.is_some() || searches < MOST_WHOLE_SEARCHES);
+            let may_search = searches < MOST_WHOLE_SEARCHES && watch.events() <= self.budget.fix;
+            open.retain(|it| it.found.is_some() || may_search);
             open.retain(|it| it.level < report.level && !watch.is_stopped());
             let goal = |it: &Candidate| {
                 it.place_in(&protecting).map_or(self.accepted, |_| Level::Overlaps)
@@ -300,7 +301,7 @@ impl Check {
                     .iter()
                     .all(|it| !cure.replaces_lock() && (it.changes_lease || !cure.changes_lease));
                 let is_set = |key| set.cures.iter().any(|it| it.keys().any(|it| it == key));
-                cure.question.scenario.lock.is_lock()
+                (cure.question.scenario.lock.is_lock() || cure.adds_version())
                     && !set.replaces_lock()
                     && is_in_order
                     && !(cure.protects && set.cures.iter().any(|it| it.protects))

@@ -47,6 +47,12 @@ pub struct CheckReport {
     pub random: RandomRuns,
     /// The settings that have no effect or cannot work.
     pub warnings: Vec<String>,
+    /// What the cures and the fix lack for the sake of the budget, in sentences.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) over_budget: Vec<String>,
+    /// The events of the search.
+    #[serde(skip)]
+    pub(super) events: u64,
     #[serde(skip)]
     pub(super) assumed: Assumed,
     /// The highest level that passes.

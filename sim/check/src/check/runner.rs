@@ -58,6 +58,7 @@ pub fn threads(jobs: Option<NonZeroUsize>) -> NonZeroUsize {
 pub struct Watch {
     is_stopped: AtomicBool,
     runs: AtomicU64,
+    events: AtomicU64,
     /// Whether a fault within the user's limits has lost data. No level is worse.
     pub has_lost_data: AtomicBool,
     large_run: (Mutex<bool>, Condvar),
@@ -70,6 +71,15 @@ impl Watch {
 
     pub fn runs(&self) -> u64 {
         self.runs.load(Ordering::Relaxed)
+    }
+
+    /// Returns the events of the searches that have ended.
+    pub fn events(&self) -> u64 {
+        self.events.load(Ordering::Relaxed)
+    }
+
+    pub fn count_events(&self, events: u64) {
+        self.events.fetch_add(events, Ordering::Relaxed);
     }
 
     /// Does `work` in the pool, and calls `progress` on this thread meanwhile.

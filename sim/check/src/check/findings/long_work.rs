@@ -59,6 +59,7 @@ impl Search<'_> {
                 let step = harmless.midpoint(harmful);
                 let mut found = search(step, &[case.name], Depth::Pair, &hints);
                 longest.tried.runs += found.tried.runs;
+                longest.events += found.events;
                 match found.cases.pop().filter(|it| it.level >= case.level) {
                     Some(shorter) => (*case, harmful) = (shorter, step),
                     None => harmless = step,

@@ -42,13 +42,14 @@ pub fn write(screen: &mut Screen<'_>, report: &CheckReport) -> fmt::Result {
         }
         paragraph(screen, Style::new(), &format!("Note: {catch}"))?;
     }
-    let mut closing = result(report).into_iter().chain(version(report));
-    closing.try_for_each(|it| paragraph(screen, Style::new(), &it))
+    closing(report).try_for_each(|it| paragraph(screen, Style::new(), &it))
 }
 
-/// Names the version column, if it can take the place of the recommended token.
-pub fn version(report: &CheckReport) -> Option<String> {
-    report.recommendation.as_ref()?.is_version_enough.then(|| VERSION.to_owned())
+/// Returns the paragraphs below the changes.
+pub fn closing(report: &CheckReport) -> impl Iterator<Item = String> {
+    let version =
+        report.recommendation.iter().filter(|it| it.is_version_enough).map(|_| VERSION.to_owned());
+    result(report).into_iter().chain(version).chain(report.over_budget.iter().cloned())
 }
 
 /// Returns the recommended changes, each with its heading.
@@ -64,7 +65,7 @@ pub fn fixes(report: &CheckReport) -> impl Iterator<Item = (String, &Fix)> {
 }
 
 /// Says what the changes achieve. `None` if the lock needs no change, or the check has not looked for one.
-pub fn result(report: &CheckReport) -> Option<String> {
+fn result(report: &CheckReport) -> Option<String> {
     let Some(it) = &report.recommendation else {
         return (report.is_advised && !is_protected(report)).then(|| {
             "The check has found no change that gives this lock a better level.".to_owned()

@@ -56,7 +56,7 @@ pub fn page_body(
             pre { code { (fix.code) } }
             p { (prose(&fix.catch)) }
         }
-        @for line in advice::result(report).into_iter().chain(advice::version(report)).chain(advice::side_remarks(report)) { p { (prose(&line)) } }
+        @for line in advice::closing(report).chain(advice::side_remarks(report)) { p { (prose(&line)) } }
         h2 { "Margins" }
         @if !margins.is_empty() {
             (bars(report, &margins))

@@ -67,6 +67,7 @@ pub fn cures_text(report: &CheckReport, options: &TextOptions<'_>) -> String {
                 .try_for_each(|it| paragraph(screen, Style::new(), it))?;
             return commands(screen, report, Some(&it.settings), options.command);
         }
+        report.over_budget.iter().try_for_each(|it| paragraph(screen, Style::new(), it))?;
         let best = effects.iter().filter(|it| it.repairs()).min_by_key(|it| it.cure.level);
         let first = effects.iter().find(|it| it.repairs() && it.cure.level < report.level).or(best);
         if let Some(Effect { cure, .. }) = first {
@@ -229,7 +230,10 @@ fn commands(
     let Some(command) = command else { return Ok(()) };
     let mut lines = Vec::new();
     lines.extend(report.worst_run().map(|name| format!("--run {name}")));
-    let passing = advice::passing(report).map(|it| (it, ", and the check that passes"));
+    let is_confirmed = report.recommendation.as_ref().is_none_or(|it| it.is_confirmed);
+    let label =
+        if is_confirmed { ", and the check that passes" } else { ", and the check of the fix" };
+    let passing = advice::passing(report).map(|it| (it, label));
     let next = passing.or_else(|| Some((shown(cure?), ", and the check with that cure")));
     lines.extend(next.iter().map(|it| it.0.trim_start().to_owned()));
     if !lines.is_empty() {

@@ -247,6 +247,36 @@ fn a_library_without_a_way_to_a_token_gets_that_of_the_store() {
         let all = cures(&question(lock, "", "work=1s").unwrap(), &Assumed::default());
         let protecting =
             Vec::from_iter(all.into_iter().filter(|it| it.protects).map(|it| it.change));
-        assert_eq!(protecting, ["store issues a fencing token"], "{lock}");
+        assert_eq!(
+            protecting,
+            ["store issues a fencing token", "store checks a version column"],
+            "{lock}"
+        );
     }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn the_fix_begins_with_the_cause_and_has_no_needless_part() {
+    let (lease, token) = ("lease of 30s", "store issues a fencing token");
+    for (settings, limits, changes, names_version) in [
+        ("work=12s", "", &[lease, token][..], true),
+        ("work=12s token_from=store", "", &[lease], false),
+        ("work=12s", "everyday", &["lease of 32s"], false),
+        ("work=2s shop.retries=1", "", &["store checks a version column"], false),
+    ] {
+        let check = check_of("redis-py", "", &format!("timeout=10s {settings}"), limits);
+        let report = advised(&check.seeds(0..0).brief(true));
+        let text = said(&report);
+        assert_eq!(text.contains("A version column is enough"), names_version, "{text}");
+        assert_eq!(report.recommendation.unwrap().changes, changes, "{text}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_token_that_sells_nothing_without_a_lock_gives_way_to_a_version() {
+    let check = check_of("none", "", "token_from=store work=1s clients=10", "").seeds(0..0);
+    let Recommendation { settings, level, .. } = advised(&check).recommendation.unwrap();
+    assert_eq!((settings.concat().as_str(), level), ("shop.token_from=version", Level::Holds));
 }

@@ -335,3 +335,23 @@ fn a_read_write_lock_is_blamed_for_half_an_order_only_if_the_user_has_two_stores
         [Level::Holds, Level::LosesData]
     );
 }
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn the_budget_bounds_the_cures_and_the_fix_and_the_answer_says_so() {
+    let go_on = &mut |_: &HuntReport| ControlFlow::Continue(());
+    let check = check_of("redis-py", "", "timeout=3 work=1s", "").seeds(0..0);
+    let found = check.troubles(go_on).unwrap();
+    for (fix, is_confirmed, said) in
+        [(0, None, budget::NO_FIX), (3 * found.events, Some(false), budget::SHORT_FIX)]
+    {
+        let check = Check { budget: budget::Budget { cures: 0, fix }, ..check.clone() };
+        let mut report = found.clone();
+        check.add_cures(&mut report, go_on).unwrap();
+        check.recommend(&mut report, go_on).unwrap();
+        assert_eq!(report.cures.len(), budget::CURES_AT_ONCE);
+        assert_eq!(report.recommendation.as_ref().map(|it| it.is_confirmed), is_confirmed);
+        let text = cures_text(&report, &TextOptions::default()).replace('\n', " ");
+        assert!(text.contains("these were not tried") && text.contains(said), "{text}");
+    }
+}
