@@ -36,12 +36,8 @@ fn a_crowd_without_a_lock_buys_the_whole_stock() {
 
 #[test]
 fn a_write_that_is_sent_twice_counts_once() {
-    let late = of_corpus("late-write").but(|s| {
-        (s.shop.buyer.retries, s.shop.buyer.store_timeout) = (1, Duration::from_secs(1));
-        s.shop.buyers = 1;
-    });
-    let doubled = |from| verdict_of(&late.clone().with_token(from)).books.doubled;
-    assert_eq!([TokenFrom::Lock, TokenFrom::Version].map(doubled), [1, 0]);
+    let doubled = |from| verdict_of(&of_corpus("retried-order").with_token(from)).books.doubled;
+    assert_eq!([TokenFrom::Store, TokenFrom::Version].map(doubled), [1, 0]);
 }
 
 #[test]

@@ -222,6 +222,11 @@ impl<'h> Turns<'h> {
                 let sale = earlier().filter(|it| is_same_piece(it.2)).last()?.0;
                 Some(Turn { ordered: Some(sale), ..turn_of(sender(self.history, sale)?)? })
             }
+            Note::Fenced { token: stale, .. } if self.history.has_versions() => {
+                let raises = |it: &Note| matches!(it, Note::WriteTaken { token, .. } | Note::StockWritten { token, .. } if token == stale);
+                let sale = earlier().find(|it| raises(it.2))?.0;
+                Some(Turn { ordered: Some(sale), ..turn_of(sender(self.history, sale)?)? })
+            }
             Note::Fenced { token: stale, .. } => {
                 let newer = || {
                     earlier().filter_map(|(id, _, note)| match note {

@@ -211,6 +211,11 @@ impl<'o> Machines<'o> {
             }
             Note::StockSeen { stock, .. } => _ = self.read.insert(node, *stock),
             Note::StockServed { .. } if self.fencing == Fencing::Writes => {}
+            Note::WriteTaken { token, .. } | Note::StockWritten { token, .. }
+                if self.state.history().has_versions() =>
+            {
+                self.highest = token.map(|it| it + 1);
+            }
             Note::StockServed { token, .. }
             | Note::WriteTaken { token, .. }
             | Note::StockWritten { token, .. } => self.highest = self.highest.max(*token),

@@ -95,8 +95,12 @@ impl Teller<'_, '_> {
                 if let Some(token) =
                     self.machines.granted.get(&client).copied().flatten().filter(|_| has_claimed)
                 {
-                    text += &format!(". The store gives it token {token}");
-                    label += &format!(", token {token}");
+                    let history = self.machines.state.history();
+                    text += &match history.has_versions() {
+                        true => format!(", at version {token}"),
+                        false => format!(". The store gives it token {token}"),
+                    };
+                    label += &format!(", {} {token}", history.token_word());
                 }
                 let step = self.add(Need::Cause, &text);
                 step.arrows.push(arrow(Spot::Store, Spot::Node(client), &label, Fate::Arrives));
@@ -329,10 +333,16 @@ impl Teller<'_, '_> {
         };
         let name = self.name(from);
         if let Some((_, token)) = history.claim_in(note) {
-            return self.claim(from, token);
+            // The read of a version changes nothing in the store.
+            if !history.has_versions() {
+                self.claim(from, token);
+            }
+            return;
         }
         let Some(turn) = self.focus.turn(from, sent) else {
-            let is_news = machines.highest > highest && machines.fencing != Fencing::Off;
+            let is_news = machines.highest > highest
+                && machines.fencing != Fencing::Off
+                && !history.has_versions();
             let token =
                 machines.token(machines.highest).filter(|_| is_news && self.holder.is_some());
             if let Some(token) = token {
@@ -374,6 +384,13 @@ impl Teller<'_, '_> {
                 );
                 (text, "order", None, Fate::Refused)
             }
+            Note::Fenced { write, token: Some(read), mark, .. } if history.has_versions() => {
+                let what = if *write { "order" } else { "read" };
+                let text = format!(
+                    "the store refuses the {what} of {name}, because the version has gone from {read} to {mark} since its read"
+                );
+                (text, what, Some(*read), Fate::Refused)
+            }
             Note::Fenced { write, token, mark, .. } => {
                 let what = if *write { "order" } else { "read" };
                 let why = match machines.token(*token).zip(machines.token(Some(*mark))) {
@@ -394,13 +411,17 @@ impl Teller<'_, '_> {
             _ => return,
         };
         let is_oversell = is_oversell && matches!(note, Note::WriteTaken { .. });
+        if let Some(version) = token.filter(|_| history.has_versions() && fate == Fate::Arrives) {
+            text += &format!(". The version was still {version}, and is now {}", version + 1);
+        }
         let token = machines.token(token);
         if let Some((own, mark)) =
             token.as_ref().zip(machines.token(highest)).filter(|_| is_oversell)
         {
             text = format!("token {own} is not lower than {mark}, so {text}");
         }
-        let label = token.map_or(what.to_owned(), |it| format!("{what}, token {it}"));
+        let label =
+            token.map_or(what.to_owned(), |it| format!("{what}, {} {it}", history.token_word()));
         let is_last = is_oversell || follows_refusal || is_result && fate == Fate::Refused;
         // A leader's later orders must not take the place of the one that collides.
         let is_later = turn.ordered < Some(self.id);

@@ -265,9 +265,11 @@ fn client(machines: &Machines<'_>, node: NodeId, place: usize) -> Content {
     let read = read.map(|it| {
         if is_refused && is_holder { "refused".to_owned() } else { format!("saw {it} left") }
     });
-    let facts = [token.map(|it| format!("token {it}")), read];
-    let how =
-        |token| machines.token(token).map_or("a piece".to_owned(), |it| format!("with token {it}"));
+    let word = machines.state.history().token_word();
+    let facts = [token.map(|it| format!("{word} {it}")), read];
+    let how = |token| {
+        machines.token(token).map_or("a piece".to_owned(), |it| format!("with {word} {it}"))
+    };
     let bought = machines.bought.get(&node).map(|it| how(*it));
     let thread = |holds: bool, does: &str| {
         let found = machines.threads.iter().find(|it| it.0.0 == node && *it.1 == holds);
@@ -306,6 +308,9 @@ fn store(machines: &Machines<'_>) -> Option<Content> {
     let had = machines.outcome.verdict.books.initial;
     let role = match (machines.fencing, machines.token(machines.highest)) {
         (Fencing::Off, _) => "keeps the stock".to_owned(),
+        _ if machines.state.history().has_versions() => {
+            format!("version {}", machines.highest.unwrap_or_default())
+        }
         (_, None) => "no token yet".to_owned(),
         (_, Some(token)) => format!("highest token: {token}"),
     };
