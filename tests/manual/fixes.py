@@ -1,11 +1,13 @@
-"""Applies the fix that `check` prints for drawn libraries and settings, and then takes each of its settings out."""
+"""Applies the fix that `check` prints for drawn libraries and settings, and then takes each of its parts out."""
 
 import json
 import re
 import shlex
+import tomllib
 from collections.abc import Iterator
 
 from choice import Choice, drawn
+from pages import files, read
 from program import Program
 
 COUNT = 12
@@ -18,6 +20,17 @@ SAFE = "holds", "overlaps"
 
 def command(question: str, settings: list[str]) -> str:
     return f"fencepost check {question}" + "".join(f" --set {shlex.quote(it)}" for it in settings)
+
+
+def parts_of(settings: list[str]) -> list[tuple[str, ...]]:
+    """Keeps the settings of one cure together."""
+    cures = [it for name in files("models/*catalogue.toml") for it in tomllib.loads(read(name))["cure"]]
+    keys_of_cures = [[it.split("=")[0] for it in cure["settings"]] for cure in cures]
+    parts = []
+    while keys := [it.split("=")[0] for it in settings]:
+        count = max((len(it) for it in keys_of_cures if it == keys[: len(it)]), default=1)
+        parts, settings = [*parts, tuple(settings[:count])], settings[count:]
+    return parts
 
 
 def failure(fencepost: Program, check: str) -> str | None:
@@ -38,7 +51,9 @@ def problems_of(fencepost: Program, question: str) -> Iterator[str]:
     settings = [value for option, value in zip(words, words[1:]) if option == "--set"][question.count("--set") :]
     if why := failure(fencepost, command(question, settings)):
         yield f"{question}: with {settings}: {why}"
-    without = {part: failure(fencepost, command(question, [it for it in settings if it != part])) for part in settings}
+    parts = parts_of(settings)
+    assert len(parts) == answer.count("\nFix"), f"{parts} are not the parts of this answer:\n{answer}"
+    without = {part: failure(fencepost, command(question, [it for it in settings if it not in part])) for part in parts}
     print(f"{question}: without {without}", flush=True)
     yield from (f"{question}: the fix does not need {part}" for part, why in without.items() if why in (None, "not-judged"))
     if "A version column is enough" in answer:

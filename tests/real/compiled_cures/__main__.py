@@ -61,6 +61,7 @@ no lock: store checks and writes in one step
 stop on session.Done()
 store checks ModifyIndex
 store checks a fencing token
+store checks a version column
 store issues a fencing token
 the watchdog in the place of leaseTime
 usingDbTime
