@@ -48,6 +48,7 @@ mod systems;
 mod timings;
 mod trace;
 mod two_stores;
+mod version_column;
 mod written_faults;
 mod zookeeper;
 

@@ -5,6 +5,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use fencepost_faults::show;
 use fencepost_models::note::Note;
+use fencepost_scenario::story::why_tokens_were_refused;
 
 use super::possible::is_of_shop;
 use crate::judge::{Books, ViolationKind};
@@ -29,6 +30,8 @@ struct Runs {
     with_two_locks: u64,
     with_sale: u64,
     with_refusal: u64,
+    /// The cause in a run that sold nothing although its clients had tokens.
+    why_refused: Option<&'static str>,
     with_two_holders: u64,
     with_two_holders_and_refusal: u64,
     /// The store had something left to lose to two holders, or it has refused a request.
@@ -53,6 +56,8 @@ impl Evidence {
             .iter()
             .any(|it| kinds.contains(it));
         let refuses = books.fenced_off > 0;
+        let is_unsold = refuses && books.sold == 0;
+        let why_refused = is_unsold.then(|| why_tokens_were_refused(history)).flatten();
         let fault = history.incidents().find(|it| matches!(it.1.event, Event::FaultBegan(_)));
         let is_of_lock = |note: &Note| {
             matches!(note, Note::Acquiring { .. } | Note::Acquired { .. } | Note::Released { .. })
@@ -75,6 +80,8 @@ impl Evidence {
         runs.with_permit += has(|it| matches!(it, Note::Permitted { .. }));
         runs.with_sale += u64::from(books.sold > 0);
         runs.with_refusal += u64::from(refuses);
+        // The choice must not depend on the order of the runs.
+        runs.why_refused = runs.why_refused.into_iter().chain(why_refused).min();
         runs.with_two_holders += u64::from(overlaps);
         runs.with_two_holders_and_refusal += u64::from(overlaps && refuses);
         runs.with_danger += u64::from(refuses || overlaps && books.remaining > 0);
@@ -88,6 +95,15 @@ impl Evidence {
             // A user's invariant may be about anything.
             ViolationKind::Own(_) => return None,
             _ if has_lock && runs.with_grant == 0 => "no client got the lock in any run",
+            _ if runs.with_sale == 0
+                && runs.why_refused.is_some()
+                && (has_lock || is_of_shop(kind)) =>
+            {
+                &format!(
+                    "no run sold anything, because the store refused every order. {}",
+                    runs.why_refused?
+                )
+            }
             _ if has_lock && runs.with_sale == 0 && runs.with_refusal > 0 => {
                 "no run sold anything, because the store refused the requests. The store checks tokens, so the lock \
                  must return one with each grant (`OwnLock::token`)"

@@ -411,13 +411,16 @@ impl Scenario {
 
     fn add_shop(&self, world: &mut World) -> ShopAddress {
         world.set_store_issues_tokens(self.store_issues_tokens());
+        let has_version = self.store_has_version();
+        world.set_store_has_version(has_version);
         let ids = OrderIds::new(self.shop.order_id);
         let books = Books::opened_with(self.shop.stock, ids.clone());
         let settings = StoreSettings { fencing: self.fencing(), orders: self.shop.buyer.orders };
         // The node is there in any case, so that a seed draws the same faults wherever the stock is.
         let is_unused = self.lock.has_stock();
         let store = world.add_server("store", move |boot| {
-            let store = Store::new(books.clone(), settings, boot.incarnation);
+            let store =
+                Store::new(books.clone(), settings, boot.incarnation).with_version(has_version);
             if is_unused { store.unused() } else { store }
         });
         if !self.shop.has_order_store() {

@@ -269,10 +269,16 @@ impl Scenario {
         self.readers() > 0 || self.shop.lock_use.conversion == Conversion::Downgrade
     }
 
-    /// Whether the buyers claim their fencing tokens from the store.
+    /// Whether the buyers get the number for their writes from the store: a fencing token or a version.
     #[doc(hidden)]
     pub fn store_issues_tokens(&self) -> bool {
-        self.shop.lock_use.token_from == TokenFrom::Store && self.why_no_claims().is_none()
+        self.shop.lock_use.token_from != TokenFrom::Lock && self.why_no_claims().is_none()
+    }
+
+    /// Whether the store checks a version that only a write raises.
+    #[doc(hidden)]
+    pub fn store_has_version(&self) -> bool {
+        self.shop.lock_use.token_from == TokenFrom::Version && self.store_issues_tokens()
     }
 
     /// Returns the requests on which the store checks tokens. A store that issues tokens also checks them.
@@ -304,9 +310,9 @@ impl Scenario {
     pub fn why_no_claims(&self) -> Option<&'static str> {
         match &self.lock {
             _ if !self.uses_shop() => Some("your own code does the work under the lock"),
-            lock if lock.has_stock() => {
-                Some("the database with the stock and the lock issues no tokens")
-            }
+            lock if lock.has_stock() => Some(
+                "the database with the stock and the lock issues no tokens, and checks no version",
+            ),
             lock if lock.permits() > 1 || *lock == Recipe::ConditionalUpdate => {
                 Some("an order is one conditional update here, which needs no token")
             }

@@ -72,10 +72,9 @@ impl Outcome {
     fn why_zero_says_nothing(&self) -> Option<String> {
         let books = &self.verdict.books;
         if books.sold == 0 && books.fenced_off > 0 {
-            return Some(
-                "the store refused every order. A lock without a token needs `TokenFrom::Store`"
-                    .to_owned(),
-            );
+            let why = crate::story::why_tokens_were_refused(&self.run.history)
+                .unwrap_or("A lock without a token needs `TokenFrom::Store`");
+            return Some(format!("the store refused every order. {why}"));
         }
         let mut declared = self.run.faults.iter().take(self.declared);
         let in_vain =

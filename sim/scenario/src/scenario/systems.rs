@@ -35,7 +35,7 @@ impl Scenario {
         Self::system(include_str!("systems/zookeeper.toml"))
     }
 
-    /// Returns the scenario with a store that checks a fencing token on each read and each write.
+    /// Returns the scenario with a store that checks a fencing token on each read and each write, or a version column.
     ///
     /// ```
     /// use fencepost::prelude::*;

@@ -101,10 +101,10 @@ impl Scenario {
 
     /// Returns a warning if the store shall issue tokens, and the lock has no single holder that could claim one.
     fn misplaced_token(&self) -> Option<Warning> {
-        let shared = (self.lock.is_read_write() && self.readers() > 1)
+        let shared = (self.lock.is_read_write() && self.readers() > 1 && !self.store_has_version())
             .then_some("readers share the lock, and the store refuses all but the last one that claims a token");
         let why = self.why_no_claims().or(shared)?;
-        (self.shop.lock_use.token_from == TokenFrom::Store).then(|| Warning::new("token_from", why))
+        (self.shop.lock_use.token_from != TokenFrom::Lock).then(|| Warning::new("token_from", why))
     }
 
     /// A lease that the user has chosen, and that the servers do not grant.

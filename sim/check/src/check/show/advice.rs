@@ -12,10 +12,15 @@ use crate::check::question::shown;
 use crate::check::recommend::Fix;
 use crate::check::report::CheckReport;
 use crate::judge::Level;
+use crate::scenario::Recipe;
 use crate::writing::paint::{PAGE_WIDTH, printable};
 
 const NO_LOCK: &str = "You need no lock if one statement can make the whole change: \
                        `UPDATE stock SET pieces = pieces - 1 WHERE id = :id AND pieces > 0`";
+
+const VERSION: &str = "A version column is enough in the place of the token, if each write follows a read of the \
+                       same row. Your ORM may have one already. `--set shop.token_from=version` checks it, and \
+                       `--about` shows its SQL.";
 
 /// Shows the recommendation and the next commands. They follow [`brief_text`](super::brief_text).
 #[doc(hidden)]
@@ -37,7 +42,14 @@ pub fn write(screen: &mut Screen<'_>, report: &CheckReport) -> fmt::Result {
         }
         paragraph(screen, Style::new(), &format!("Note: {catch}"))?;
     }
-    result(report).map_or(Ok(()), |it| paragraph(screen, Style::new(), &it))
+    closing(report).try_for_each(|it| paragraph(screen, Style::new(), &it))
+}
+
+/// Returns the paragraphs below the changes.
+pub fn closing(report: &CheckReport) -> impl Iterator<Item = String> {
+    let version =
+        report.recommendation.iter().filter(|it| it.is_version_enough).map(|_| VERSION.to_owned());
+    result(report).into_iter().chain(version).chain(report.over_budget.iter().cloned())
 }
 
 /// Returns the recommended changes, each with its heading.
@@ -53,7 +65,7 @@ pub fn fixes(report: &CheckReport) -> impl Iterator<Item = (String, &Fix)> {
 }
 
 /// Says what the changes achieve. `None` if the lock needs no change, or the check has not looked for one.
-pub fn result(report: &CheckReport) -> Option<String> {
+fn result(report: &CheckReport) -> Option<String> {
     let Some(it) = &report.recommendation else {
         return (report.is_advised && !is_protected(report)).then(|| {
             "The check has found no change that gives this lock a better level.".to_owned()
@@ -91,8 +103,10 @@ pub fn side_remarks(report: &CheckReport) -> Vec<String> {
         );
         all.extend(it.second_choice.iter().map(|it| format!("Second choice: {it}.")));
     }
+    let is_new = report.lock.recipe != Recipe::ConditionalUpdate.as_str();
     all.extend(
-        (result(report).is_some() && !report.margins.is_empty()).then(|| NO_LOCK.to_owned()),
+        (is_new && result(report).is_some() && !report.margins.is_empty())
+            .then(|| NO_LOCK.to_owned()),
     );
     all
 }
