@@ -120,6 +120,17 @@ fn a_claim_about_an_invariant_that_is_not_there_fails() {
 }
 
 #[test]
+fn a_claim_fails_if_only_one_of_its_faults_has_fired() {
+    let faults = [Duration::from_millis(1), Duration::from_secs(60)].map(|at| pause("buyer-1", at));
+    let claim = |faults: &[Fault]| {
+        race().but(|s| s.faults = faults.into()).sweep(0..5).must_hold("anything", |_| Ok(()));
+    };
+    claim(&faults[..1]);
+    let said = complaint(|| claim(&faults));
+    assert!(said.contains("at least one fault never fired"), "{said}");
+}
+
+#[test]
 fn a_claim_under_a_fault_that_never_fired_fails() {
     let late = pause("buyer-1", Duration::from_secs(60));
     let said = complaint(|| {

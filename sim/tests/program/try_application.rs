@@ -1,5 +1,6 @@
 //! `fencepost try` with an application: all its processes see the servers of the run, and nothing else.
 
+use std::io::ErrorKind;
 use std::net::TcpListener;
 use std::process::{Command, Output};
 
@@ -41,6 +42,21 @@ fn own_server() -> (TcpListener, String) {
     listener.set_nonblocking(true).expect("a socket");
     let address = listener.local_addr().expect("an address").to_string();
     (listener, address)
+}
+
+/// Runs the current test in a network namespace, where every port is free.
+fn repeat_in_own_network() {
+    let output = Command::new("python3")
+        .arg(worker_path().with_file_name("own_network.py"))
+        .arg(std::env::current_exe().expect("a path"))
+        .args(["--include-ignored", "--exact", std::thread::current().name().expect("a test")])
+        .output()
+        .expect("starts");
+    let said = format!("{}{}", stdout(&output), stderr(&output));
+    assert!(
+        output.status.success() && said.contains(" 1 passed"),
+        "its port is taken, and it fails in a network of its own:\n{said}"
+    );
 }
 
 #[test]
@@ -167,8 +183,9 @@ fn a_program_that_has_used_the_usual_port_does_not_go_on_in_real_time() {
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_run_that_falls_back_to_real_time_never_reaches_the_usual_port() {
     // A Redis of the developer gets no connection, even if this test fails.
-    let Ok(redis) = TcpListener::bind("127.0.0.1:6379") else {
-        return eprintln!("port 6379 is taken: its guard is not tried");
+    let redis = match TcpListener::bind("127.0.0.1:6379") {
+        Err(error) if error.kind() == ErrorKind::AddrInUse => return repeat_in_own_network(),
+        bound => bound.expect("port 6379"),
     };
     redis.set_nonblocking(true).expect("a socket");
     let (own, address) = own_server();

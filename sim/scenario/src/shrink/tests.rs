@@ -139,6 +139,29 @@ fn the_kind_that_is_asked_for_is_kept() {
 }
 
 #[test]
+fn a_smaller_run_counts_only_if_it_has_the_same_mechanism() {
+    let read = |name: &str| {
+        let path = format!("{}/../../seeds/{name}.toml", env!("CARGO_MANIFEST_DIR"));
+        Scenario::from_toml(name, &Scenario::read_text(path.as_ref()).unwrap()).unwrap()
+    };
+    let (paused, jumped) = (read("paused-holder"), read("clock-jump-forward"));
+    assert!(jumped.run(jumped.seed).unwrap().verdict.first(TwoHolders).is_some());
+    let outcome = paused.run(paused.seed).unwrap();
+    let mechanism = Mechanism::of(&paused, &outcome, TwoHolders).unwrap();
+    let mut smallest = Smallest {
+        scenario: paused.clone(),
+        outcome,
+        kind: TwoHolders,
+        original: mechanism.clone(),
+        mechanism,
+        runs: 0,
+        most_runs: 2,
+    };
+    assert!(!smallest.try_out(jumped));
+    assert!(smallest.try_out(paused.but(|s| s.duration /= 2)));
+}
+
+#[test]
 fn it_stops_when_it_has_run_enough() {
     let scenario = hunted(&[FaultKind::Pause]);
     let seed = violating(&scenario, 3).next().unwrap();

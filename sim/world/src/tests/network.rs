@@ -41,6 +41,13 @@ fn delays_add_up_and_slow_both_ways() {
 }
 
 #[test]
+fn the_end_of_one_delay_leaves_an_overlapping_one() {
+    let delays = vec![fault(100, 100, delay(30)), fault(100, 300, delay(5))];
+    let run = run_pair(1000, &[150, 300, 500], delays);
+    assert_eq!(only(&run, "server", "got"), ["195ms got 150", "315ms got 300", "510ms got 500"]);
+}
+
+#[test]
 fn a_delay_slows_the_making_of_connections_too() {
     let run = run_pair(1000, &[], vec![fault(0, 500, delay(100))]);
     assert_eq!(story(&run, "client"), ["220ms connected"]);

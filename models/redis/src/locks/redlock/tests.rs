@@ -24,9 +24,17 @@ fn five_servers() -> Rig {
 /// A client that takes the lock, writes down how long that took and until when its lease lasts, in
 /// milliseconds from its start, and gives the lock back after a while.
 fn start(rig: &mut Rig, settings: RedlockSettings, hold_ms: u64) {
+    start_with(rig, hold_ms, |host, servers| Redlock::new(host, servers, settings));
+}
+
+fn start_with(
+    rig: &mut Rig,
+    hold_ms: u64,
+    make: impl FnOnce(Host, &[NodeId]) -> Redlock + 'static,
+) {
     let main = move |host: Host| async move {
         let servers: Vec<NodeId> = (1..=5).map(NodeId).collect();
-        let mut lock = Guarded::new(host.clone(), Redlock::new(host.clone(), &servers, settings));
+        let mut lock = Guarded::new(host.clone(), make(host.clone(), &servers));
         let start = host.mono();
         let held = lock.acquire().await;
         let millis = |at: Mono| at.saturating_since(start).as_millis();
@@ -123,6 +131,17 @@ fn a_majority_is_enough_and_what_others_have_stays_theirs() {
     let another = Some("another".to_owned());
     assert_eq!(values(&mut rig), [None, None, None, another.clone(), another]);
     assert_eq!(outcome(&rig), Some(ReleaseOutcome::Removed));
+}
+
+#[test]
+fn half_of_the_nodes_are_no_majority() {
+    for (taken, is_granted) in [(&[4][..], true), (&[3, 4], false)] {
+        let mut rig = five_servers();
+        take(&mut rig, taken);
+        start_with(&mut rig, 10, |host, servers| Redlock::new(host, &servers[..4], settings()));
+        rig.pass(20);
+        assert_eq!(granted(&rig).is_some(), is_granted, "another client has {taken:?}");
+    }
 }
 
 #[test]

@@ -2,7 +2,10 @@
 
 use super::client::{Client, create};
 use super::rig::Rig;
+use crate::machine::NodeId;
+use crate::model::codec::Writer;
 use crate::model::protocol::CreateMode;
+use crate::network::Disk;
 
 #[test]
 fn a_new_ensemble_is_led_by_the_greatest_number_within_a_second() {
@@ -111,4 +114,22 @@ fn a_leader_that_nobody_comes_to_follow_gives_up_after_its_limit() {
     rig.settle();
     assert_eq!(rig.leader(), 3);
     assert_eq!(rig.events("epoch-established").len(), 1);
+}
+
+#[test]
+fn a_follower_refuses_a_leader_whose_epoch_is_older_than_one_that_it_has_accepted() {
+    for (accepted, follows) in [(1, true), (2, false)] {
+        let mut rig = Rig::of(3, 1, |_| {});
+        rig.crash(1);
+        rig.settle();
+        let mut file = Writer::default();
+        file.u32(accepted);
+        rig.disks.insert(NodeId(1), Disk::with("version-2/acceptedEpoch", file.finish().to_vec()));
+        rig.start(1);
+        rig.pass(500);
+        assert_eq!(rig.events("epoch-established"), [(3, "epoch 1".into())]);
+        assert_eq!(rig.server(1).unwrap().serves(), follows);
+        let has_left = rig.events("leaves").contains(&(1, "the leader's epoch is over".into()));
+        assert_eq!(has_left, !follows);
+    }
 }

@@ -62,6 +62,18 @@ fn two_holders_fail_unless_they_are_accepted_and_lose_no_data() {
 }
 
 #[test]
+fn a_stale_write_counts_with_a_token_and_without_one() {
+    for (with_token, without, counts) in
+        [(true, false, true), (false, true, true), (false, false, false)]
+    {
+        let mut log = log(&format!("{OVERLAP} / {BOTH_ORDER}"));
+        log.observations.shop.has_token_on_order = with_token;
+        log.observations.shop.has_order_without_token = without;
+        assert_eq!(found(&log).contains(&StaleWrite), counts, "{with_token} {without}");
+    }
+}
+
+#[test]
 fn without_lines_only_the_data_is_judged() {
     let text = format!("{OVERLAP} / {BOTH_ORDER}");
     assert_eq!(found(&log(&text)), [TwoHolders, Oversell, StaleWrite]);

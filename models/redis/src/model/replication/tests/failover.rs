@@ -32,14 +32,19 @@ fn what_an_old_master_took_alone_is_lost_when_it_follows() {
     let mut rig = group(1);
     rig.cut(1, 2);
     assert_eq!(rig.ask(1, "SET lock mine"), Some(Reply::OK));
+    assert_eq!(rig.ask(1, "SET alone mine"), Some(Reply::OK));
     assert_eq!(rig.ask(2, "REPLICAOF NO ONE"), Some(Reply::OK));
-    assert_eq!(rig.ask(2, "SET lock other"), Some(Reply::OK));
+    // The new stream grows past the old one, so the offset alone would allow a partial resync.
+    for _ in 0..3 {
+        assert_eq!(rig.ask(2, "SET lock other"), Some(Reply::OK));
+    }
     rig.heal();
     rig.pass(10);
     assert_eq!(rig.ask(1, "GET lock"), text("mine"), "two masters, two holders");
     assert_eq!(rig.ask(1, "REPLICAOF 10.0.0.2 6379"), Some(Reply::OK));
     rig.pass(8000);
     assert_eq!(rig.ask(1, "GET lock"), text("other"));
+    assert_eq!(rig.ask(1, "GET alone"), Some(Reply::Nil), "the new master never wrote this key");
 }
 
 #[test]

@@ -69,3 +69,16 @@ fn wait_counts_the_replicas_that_have_what_the_client_wrote() {
     rig.tell(client, "WAIT 1 500");
     assert_eq!(rig.hear(client, 20), Some(Reply::Int(1)));
 }
+
+#[test]
+fn a_renewal_that_reaches_a_replica_late_still_counts() {
+    let mut rig = group(1);
+    rig.ask(1, "SET lock mine PX 500");
+    rig.pass(10);
+    rig.cut(1, 2);
+    rig.ask(1, "PEXPIRE lock 30000");
+    rig.pass(2000);
+    rig.heal();
+    rig.pass(10);
+    assert_eq!(rig.ask(2, "GET lock"), text("mine"));
+}

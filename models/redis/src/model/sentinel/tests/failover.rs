@@ -76,14 +76,28 @@ fn a_master_that_was_cut_off_goes_on_until_it_is_reached() {
 
 #[test]
 fn the_replica_with_most_of_the_stream_is_chosen() {
+    // One of the two would also win by its run id.
+    for (behind, ahead) in [(2, 3), (3, 2)] {
+        let mut rig = group();
+        rig.cut(1, behind);
+        rig.ask(1, "SET lock mine");
+        rig.crash(1);
+        rig.pass(12_000);
+        assert_eq!(master_by(&mut rig, 11), Some(ahead));
+    }
+}
+
+#[test]
+fn a_replica_that_lost_its_master_long_ago_is_not_chosen() {
     let mut rig = group();
     rig.cut(1, 2);
-    rig.ask(1, "SET lock mine");
-    rig.pass(12_000);
+    rig.cut(1, 3);
+    // A replica notices after 60 s, and stays usable for ten times `down_after`.
+    rig.pass(120_000);
     rig.crash(1);
-    rig.heal();
-    rig.pass(25_000);
-    assert_eq!(master_by(&mut rig, 11), Some(3));
+    rig.pass(12_000);
+    assert_ne!(events_of(&rig, "-failover-abort-no-good-slave"), []);
+    assert_eq!(events_of(&rig, "+switch-master"), []);
 }
 
 #[test]
@@ -122,33 +136,21 @@ fn a_failover_by_command_needs_nobodys_vote_and_loses_the_old_masters_clients() 
 
 #[test]
 fn without_a_majority_of_sentinels_nobody_is_elected() {
-    let mut rig = group();
-    rig.crash(12);
-    rig.crash(13);
-    rig.notes.clear();
-    rig.crash(1);
-    rig.pass(40_000);
-    assert_eq!(events_of(&rig, "+odown"), [], "the quorum is two");
+    // With a greater quorum, the last Sentinel would begin no election.
+    let mut rig = group_with(&SentinelSettings { quorum: 1, ..settings() });
+    for node in [12, 13, 1] {
+        rig.crash(node);
+    }
+    rig.pass(20_000);
     assert_eq!(events_of(&rig, "+elected-leader"), []);
+    assert_ne!(events_of(&rig, "-failover-abort-not-elected"), []);
 }
 
 /// A replica that is told to follow the new master and does not is told once more, and not waited for.
 #[test]
 fn a_failover_does_not_wait_for_a_replica_that_does_not_follow() {
-    let mut rig = Rig::new();
-    for node in SERVERS {
-        start_server(&mut rig, node);
-    }
-    rig.pass(8_000);
-    for node in SENTINELS {
-        let settings = SentinelSettings {
-            down_after: Duration::from_secs(30),
-            parallel_syncs: 2,
-            ..settings()
-        };
-        rig.start(node, |boot| Box::new(Sentinel::new(boot, settings)));
-    }
-    rig.pass(15_000);
+    let down_after = Duration::from_secs(30);
+    let mut rig = group_with(&SentinelSettings { down_after, parallel_syncs: 2, ..settings() });
     rig.ask(11, "SENTINEL FAILOVER mymaster");
     while events_of(&rig, "+slave-reconf-sent").is_empty() {
         rig.pass(1);

@@ -13,8 +13,10 @@ use std::time::Duration;
 use super::super::resp::Reply;
 use super::super::rig::Rig;
 use super::super::server::{RedisSettings, Server};
+use super::instance::{Instance, Role};
 use super::*;
 use crate::note::Note;
+use crate::process::testing::boot;
 
 /// The master is node 1, the replicas 2 and 3, the Sentinels 11 to 13.
 const SERVERS: [u16; 3] = [1, 2, 3];
@@ -39,16 +41,40 @@ fn start_sentinel(rig: &mut Rig, node: u16) {
 
 /// A group in which everybody knows everybody and all replicas are in step.
 fn group() -> Rig {
+    group_with(&settings())
+}
+
+fn group_with(settings: &SentinelSettings) -> Rig {
     let mut rig = Rig::new();
     for node in SERVERS {
         start_server(&mut rig, node);
     }
     rig.pass(8000);
     for node in SENTINELS {
-        start_sentinel(&mut rig, node);
+        rig.start(node, |boot| Box::new(Sentinel::new(boot, settings.clone())));
     }
     rig.pass(15_000);
     rig
+}
+
+const NOW_MS: i64 = 1_000_000;
+
+/// A Sentinel without a network, whose facts a test sets. All instances have just answered it.
+fn lone_sentinel(replicas: u16, peers: u16) -> Sentinel {
+    let healthy = |node, role| {
+        let mut instance = Instance::new(NodeId(node), role, NOW_MS);
+        instance.info_ms = NOW_MS;
+        instance.link.is_disconnected = false;
+        instance.link.unanswered_since_ms = 0;
+        instance
+    };
+    let mut sentinel = Sentinel::new(boot(NodeId(11)), settings());
+    sentinel.now_ms = NOW_MS;
+    sentinel.my_id = "me".to_owned();
+    sentinel.group.master = healthy(1, Role::Master);
+    sentinel.group.replicas = (0..replicas).map(|at| healthy(2 + at, Role::Replica)).collect();
+    sentinel.group.sentinels = (0..peers).map(|at| healthy(12 + at, Role::Master)).collect();
+    sentinel
 }
 
 /// The events of a Sentinel so far, by their names.

@@ -55,3 +55,22 @@ fn whoever_has_voted_for_another_does_not_try_itself_for_twice_the_timeout() {
     assert!(tried.iter().all(|(node, _)| *node != 11), "{tried:?}");
     assert!(!events_of(&rig, "+switch-master").is_empty());
 }
+
+/// A Sentinel in epoch 7, with a peer for each of these votes.
+fn with_votes(votes: &[(&str, u64)]) -> Sentinel {
+    let mut sentinel = lone_sentinel(0, votes.len() as u16);
+    sentinel.current_epoch = 7;
+    for (other, (name, epoch)) in sentinel.group.sentinels.iter_mut().zip(votes) {
+        (other.peer.voted_for, other.peer.voted_epoch) = (Some((*name).to_owned()), *epoch);
+    }
+    sentinel
+}
+
+#[test]
+fn votes_of_other_epochs_do_not_count() {
+    for (own, peers, is_elected) in [(7, 7, true), (7, 6, false), (7, 8, false), (6, 7, false)] {
+        let mut sentinel = with_votes(&[("me", peers), ("other", 7)]);
+        (sentinel.group.leader, sentinel.group.leader_epoch) = (Some("me".to_owned()), own);
+        assert_eq!(sentinel.is_elected_in(7), is_elected, "votes of the epochs {own} and {peers}");
+    }
+}
