@@ -3,11 +3,11 @@
     python3 tests/real/known_results                    the whole list, which takes hours
     python3 tests/real/known_results pairs/ drivers/rq  the programs whose names begin so
     python3 tests/real/known_results --part 2/8         the second of eight parts
-    python3 tests/real/known_results --sample TEXT      a few quick programs, which the text chooses
+    python3 tests/real/known_results --sample TEXT      small programs or rows of a driver, which the text chooses; a minute at most
     python3 tests/real/known_results --check            runs nothing, and compares the list with the tests and the recordings
     python3 tests/real/known_results --write            adds their new results to the list
 
-A run leaves out the programs that have passed with the same fencepost and the same tests. `--again` repeats them.
+A run without `--sample` leaves out the programs that have passed with the same fencepost and the same tests. `--again` repeats them.
 An entry leaves the list only through retired.toml. `.ci/with-programs` installs the libraries and servers that the programs need.
 """
 
@@ -21,11 +21,9 @@ from pathlib import Path
 sys.path[0] = str(Path(__file__).resolve().parents[1])
 sys.path.append(str(Path(__file__).resolve().parents[2] / "manual"))
 
-from choice import drawn, read_part  # noqa: E402
-from known_results import entries, history, suites  # noqa: E402
+from choice import read_part  # noqa: E402
+from known_results import entries, history, sample, suites  # noqa: E402
 from record.recordings import REPOSITORY  # noqa: E402
-
-SAMPLE = 4
 
 
 def whole_list(present):
@@ -101,11 +99,11 @@ def main():
         parser.error(f"no program in {entries.LIST} begins with {', '.join(unknown)}")
     programs = [it for it in programs if it.name.startswith(tuple(options.names or [""]))][options.part]
     if options.sample is not None:
-        names = drawn(options.sample, [it.name for it in programs if it.is_quick], SAMPLE)
-        programs = [it for it in programs if it.name in names]
+        programs = sample.order(options.sample, programs)
     if not programs:
         parser.error("no program is left to run")
-    return run(programs, os.path.abspath(shutil.which(options.fencepost) or options.fencepost), options.again)
+    fencepost = os.path.abspath(shutil.which(options.fencepost) or options.fencepost)
+    return run(programs, fencepost, options.again) if options.sample is None else sample.run(programs, fencepost)
 
 
 sys.exit(main())

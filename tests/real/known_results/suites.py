@@ -8,7 +8,7 @@ import subprocess
 import sys
 import tempfile
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
 
@@ -30,22 +30,26 @@ class Program:
     results: dict[tuple[str, str], str]
     # It takes the path of fencepost, and returns what is wrong.
     run: Callable[[str], list[str]]
-    is_quick: bool = False
+    # The margins and cases of a driver that a sample may run one by one.
+    rows: list["Program"] = field(default_factory=list)
 
 
-def single(name, result, run, is_quick=False):
-    return Program(name, {(name, "result"): result}, run, is_quick)
+def single(name, result, run):
+    return Program(name, {(name, "result"): result}, run)
 
 
 def of_drivers():
-    def run(lock, driver, one, fencepost):
-        return entries.lost_by(lock, one["name"], running.measure(fencepost, lock, driver, one))
+    def run(lock, driver, one, only, fencepost):
+        return entries.lost_by(lock, one["name"], running.measure(fencepost, lock, driver, one, only), only)
 
     for lock in recordings.locks():
         driver, recorded = recordings.driver_of(lock), recordings.read(lock)
         for one in (it for it in driver["run"] if it["name"] in recorded):
             results = entries.of_recording(lock, one["name"], recorded[one["name"]])
-            yield Program(f"drivers/{lock}/{one['name']}", results, partial(run, lock, driver, one))
+            name, run_rows = f"drivers/{lock}/{one['name']}", partial(run, lock, driver, one)
+            # A sample can stop an installation halfway, which would damage the packages of the system.
+            rows = [] if driver["install"].startswith("apt-get ") else sorted({result.split(",")[0] for _, result in results})
+            yield Program(name, results, partial(run_rows, []), [Program(f"{name}: {it}", {}, partial(run_rows, [it])) for it in rows])
 
 
 def of_examples():
@@ -122,7 +126,7 @@ def of_programs():
         return [] if is_right else [f"{found}: {errors}{report.get('doubts', '')}"]
 
     for name, program in tomllib.loads((HERE / "programs.toml").read_text()).items():
-        yield single(f"programs/{name}", program["result"], partial(run, program), program.get("quick", False))
+        yield single(f"programs/{name}", program["result"], partial(run, program))
 
 
 def everything():
