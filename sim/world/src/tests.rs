@@ -20,6 +20,7 @@ mod partition;
 mod pause;
 mod power_loss;
 mod reset;
+mod superseded;
 mod traces;
 mod triggers;
 

@@ -2,13 +2,18 @@
 
 use std::time::Duration;
 
+use super::nodes::Ballot;
 use super::*;
 use crate::locks::Guarded;
+use crate::machine::Input;
+use crate::message::Message;
+use crate::model::client::CallError;
 use crate::model::resp::Reply;
 use crate::model::rig::Rig;
 use crate::model::server::{RedisSettings, Server};
 use crate::note::Note;
 use crate::process::Process;
+use crate::process::testing::Driven;
 
 /// The client's node; the servers are nodes 1 to 5.
 const BUYER: u16 = 10;
@@ -349,4 +354,105 @@ fn names_are_listed_as_they_are_written() {
     assert!(Tokens::ALL.iter().all(|(name, it)| *name == it.as_str()));
     let node = settings().as_node_redlock();
     assert_eq!(node.allowance(), Duration::from_millis(82), "1 % of 8 s, and 2 ms");
+}
+
+#[test]
+fn a_tie_and_a_missing_answer_are_no_majority_for_either_side() {
+    // A node answers yes or no, its answer is lost, or it is still missing.
+    for (answers, is_for, is_against, has_majority) in [
+        ("yyy..", true, false, true),
+        ("yynn.", false, false, false),
+        ("nnn..", false, true, true),
+        ("nnl..", false, false, true),
+        ("yynn", false, true, false),
+    ] {
+        let ballot = Ballot::of(answers.len());
+        for answer in answers.trim_end_matches('.').chars() {
+            let reply = Reply::Int((answer == 'y').into());
+            ballot.cast(&if answer == 'l' { Err(CallError::TimedOut) } else { Ok(reply) }, None);
+        }
+        let client = Driven::new(move |_| async move {
+            let votes = ballot.until(|_| true).await;
+            let found = (votes.are_for(), votes.are_against(), votes.have_a_majority());
+            assert_eq!(found, (is_for, is_against, has_majority), "{answers}");
+            ballot.close();
+            ballot.until(Votes::are_complete).await;
+        });
+        assert!(client.machine.is_finished(), "a closed ballot waits for nobody: {answers}");
+    }
+}
+
+#[test]
+fn who_waits_for_a_majority_gives_up_as_soon_as_there_can_be_none() {
+    // Node 1 agrees, node 2 is dead, and node 5 is silent.
+    for (taken, gives_up) in [(&[3][..], false), (&[3, 4], true)] {
+        let mut rig = five_servers();
+        take(&mut rig, taken);
+        rig.crash(2);
+        cut(&mut rig, &[5]);
+        start(&mut rig, RedlockSettings { wait: WaitFor::Majority, ..settings() }, 10);
+        rig.pass(20);
+        assert_eq!(rig.ask(1, "GET lock:stock") == Some(Reply::Nil), gives_up, "{taken:?}");
+    }
+}
+
+#[test]
+fn a_node_that_refuses_passes_the_turn_to_the_next() {
+    let mut rig = five_servers();
+    take(&mut rig, &[2]);
+    start(&mut rig, RedlockSettings { ask: AskNodes::InTurn, ..settings() }, 10);
+    rig.pass(100);
+    assert_eq!(granted(&rig), Some("20 Some(7920)"));
+}
+
+#[test]
+fn the_last_try_of_a_release_has_no_delay_after_it() {
+    let mut rig = five_servers();
+    start(&mut rig, settings(), 100);
+    rig.pass(50);
+    cut(&mut rig, &[1, 2, 3]);
+    rig.pass(110);
+    assert_eq!(outcome(&rig), Some(ReleaseOutcome::Unknown));
+}
+
+#[test]
+fn the_answer_that_completes_the_majority_is_the_grant() {
+    let mut client = Driven::on(NodeId(BUYER), |host| async move {
+        let lock = Redlock::new(host.clone(), &[1, 2, 3, 4, 5].map(NodeId), settings());
+        let _held = Guarded::new(host, lock).acquire().await;
+    });
+    let (effects, mut answers) = (client.handle(Input::Started), Vec::new());
+    client.serve(effects, |client, _, _| {
+        answers.push(client.next_input());
+        Some(Message::RedisReply(Reply::OK))
+    });
+    let granted_by = client.notes.iter().find_map(|note| match note {
+        Note::Acquired { granted_by, .. } => *granted_by,
+        _ => None,
+    });
+    assert_eq!((answers.len(), granted_by), (5, Some(answers[2])));
+}
+
+#[test]
+fn an_extension_that_fails_is_tried_again_and_then_moves_the_end_of_the_validity() {
+    for sets_missing_keys in [false, true] {
+        let main = move |host: Host| async move {
+            let settings = RedlockSettings { extend: true, ..settings() };
+            let mut lock = Redlock::new(host.clone(), &[1, 2, 3].map(NodeId), settings)
+                .with_set_nx_on_extend(sets_missing_keys);
+            let grant = lock.acquire().await;
+            assert_eq!(lock.valid_until(&grant), grant.valid_until);
+            host.sleep(Duration::from_secs(8)).await;
+            let left = lock.valid_until(&grant).unwrap().saturating_since(host.mono());
+            host.note(Note::Remark { text: format!("{} s left", left.as_secs()) });
+        };
+        let mut rig = five_servers();
+        rig.start(BUYER, move |boot| Box::new(Process::new(boot, main)));
+        rig.pass(7_000);
+        cut(&mut rig, &[1, 2]);
+        rig.pass(500);
+        rig.heal();
+        rig.pass(600);
+        assert_eq!((kinds(&rig), granted(&rig)), (vec!["remark"], Some("7 s left")));
+    }
 }

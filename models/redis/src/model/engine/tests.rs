@@ -110,6 +110,31 @@ fn the_active_cycle_goes_on_while_much_is_stale_and_leaves_the_rest() {
 }
 
 #[test]
+fn the_active_cycle_takes_another_sample_only_if_more_than_a_tenth_was_stale() {
+    // A second sample shows in the random numbers that the cycle has used.
+    let next_number = |stale: usize| {
+        let (mut engine, mut random) = (Engine::default(), Random::new(1, 1));
+        for key in 0..KEYS_PER_LOOP {
+            run(&mut engine, 0, &format!("SET {key} x PX {}", if key < stale { 1 } else { 100 }));
+        }
+        engine.expire_some(at_ms(2), &mut random);
+        random.bits()
+    };
+    assert_eq!(next_number(2), next_number(0));
+    assert_ne!(next_number(3), next_number(0));
+}
+
+#[test]
+fn a_load_drops_the_keys_whose_time_is_over() {
+    let mut engine = Engine::default();
+    run(&mut engine, 0, "SET over x PX 100");
+    run(&mut engine, 0, "SET alive x PX 900");
+    assert_eq!(run(&mut engine, 500, "DBSIZE"), Reply::Int(2));
+    engine.drop_expired();
+    assert_eq!(run(&mut engine, 500, "DBSIZE"), Reply::Int(1));
+}
+
+#[test]
 fn expiries_and_deletions_are_reported() {
     let mut engine = Engine::default();
     let mut changes = |line: &str| {

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
+use super::PeerState::{Following, Leading, Looking};
 use super::{Candidate, Election, Notification, Outbox, PeerState, Vote};
 use crate::lean::VecSet;
 use crate::model::protocol::{ServerId, Zxid};
@@ -211,4 +212,72 @@ fn the_order_of_the_news_does_not_matter() {
         let its = zxids[usize::from(leader) - 1];
         assert!(zxids.iter().filter(|zxid| **zxid <= its).count() >= 3, "seed {seed}");
     }
+}
+
+/// A notification's sender, its state, its candidate and its round. All logs are equal.
+type Said = (u8, PeerState, u8, u64);
+
+fn notification((from, state, leader, round): Said) -> Notification {
+    let candidate = Candidate { leader: id(leader), zxid: Zxid::default(), peer_epoch: 0 };
+    Notification { from: id(from), state, vote: Vote { candidate, round } }
+}
+
+/// Server 1 of five, in its first round.
+fn voter() -> Election {
+    let mut election = Election::new(id(1), (1..=5).map(id).collect());
+    election.start(Zxid::default(), 0, &mut Vec::new());
+    election
+}
+
+/// Returns the leader that the voter has after these notifications and one wait.
+fn leader_after(news: &[Said]) -> Option<u8> {
+    let (mut election, outbox) = (voter(), &mut Vec::new());
+    let vote = news.iter().find_map(|said| election.hear(notification(*said), outbox));
+    vote.or_else(|| election.wait_is_over(true, outbox)).map(|vote| vote.candidate.leader.0)
+}
+
+#[test]
+fn only_a_server_in_an_earlier_round_is_told_the_present_one() {
+    for (round, answers) in [(0, vec![(id(2), notification((1, Looking, 1, 1)))]), (1, vec![])] {
+        let mut outbox = Vec::new();
+        voter().hear(notification((2, Looking, 1, round)), &mut outbox);
+        assert_eq!(outbox, answers);
+    }
+}
+
+#[test]
+fn a_server_outside_of_the_ensemble_neither_votes_nor_wins() {
+    assert_eq!(leader_after(&[(2, Looking, 5, 1), (3, Looking, 5, 1)]), Some(5));
+    assert_eq!(leader_after(&[(2, Looking, 5, 1), (9, Looking, 5, 1)]), None);
+    assert_eq!(leader_after(&[(2, Looking, 9, 1), (3, Looking, 9, 1)]), None);
+}
+
+#[test]
+fn only_a_better_candidate_reopens_an_election_that_has_a_quorum() {
+    let after = |last| leader_after(&[(2, Looking, 4, 1), (3, Looking, 4, 1), last]);
+    assert_eq!(after((2, Looking, 2, 2)), Some(4));
+    assert_eq!(after((5, Looking, 5, 1)), None);
+}
+
+#[test]
+fn a_new_round_forgets_the_votes_of_the_last_one_and_a_new_candidate_does_not() {
+    assert_eq!(leader_after(&[(2, Following, 5, 1), (3, Looking, 5, 1)]), Some(5));
+    assert_eq!(leader_after(&[(2, Following, 5, 1), (5, Looking, 5, 2), (5, Leading, 5, 2)]), None);
+}
+
+#[test]
+fn a_leader_of_this_round_may_count_the_votes_of_servers_that_still_look() {
+    assert_eq!(leader_after(&[(5, Leading, 5, 1)]), None);
+    assert_eq!(leader_after(&[(2, Looking, 5, 1), (5, Leading, 5, 1)]), Some(5));
+    assert_eq!(leader_after(&[(2, Looking, 4, 1), (5, Leading, 5, 1)]), None);
+    assert_eq!(leader_after(&[(2, Looking, 5, 1), (5, Leading, 5, 2)]), None);
+}
+
+#[test]
+fn a_quorum_of_followers_does_not_prove_that_their_leader_still_leads() {
+    let followed =
+        |leader, round| leader_after(&[2, 3, 4].map(|it| (it, Following, leader, round)));
+    assert_eq!(followed(5, 1), None);
+    assert_eq!(followed(1, 7), None, "they follow this server as it was before its restart");
+    assert_eq!(followed(1, 1), Some(1));
 }

@@ -185,3 +185,14 @@ fn only_the_last_claim_may_write_also_after_a_restart() {
     assert!(taken(&mut store, BOB, write(2, 4, Some(2))));
     assert_eq!(claim(&store, ALICE), Some(Claimed { stock: 4, token: 3 }));
 }
+
+#[test]
+fn only_the_first_start_of_a_used_store_notes_its_stock() {
+    let first = || open_store(5, Fencing::Off);
+    let restarted = Store::new(first().books, StoreSettings::default(), 1);
+    for (store, times) in [(first(), 1), (restarted, 0), (first().unused(), 0)] {
+        let mut store = crate::process::testing::Driven::of(store);
+        store.handle(Input::Started);
+        assert_eq!(store.notes, vec![Note::StockInitial { stock: 5 }; times]);
+    }
+}

@@ -4,6 +4,7 @@ mod beside_redis;
 mod failover;
 mod handshake;
 mod refusals;
+mod state;
 mod writes;
 
 use super::super::resp::Reply;

@@ -1,6 +1,8 @@
 //! When somebody is taken to be down.
 
 use super::*;
+use crate::model::sentinel::down::Peers;
+use crate::model::sentinel::link::Asked;
 
 #[test]
 fn one_that_does_not_answer_is_down_after_the_time_that_was_set() {
@@ -46,4 +48,54 @@ fn a_master_that_says_it_is_a_replica_is_down_in_the_end() {
     rig.pass(15_000);
     assert!(events_of(&rig, "+sdown").iter().any(|(_, what)| what.starts_with("master ")));
     assert!(!events_of(&rig, "+switch-master").is_empty());
+}
+
+fn look(sentinel: &mut Sentinel, after_ms: i64) -> Vec<&'static str> {
+    events_at(sentinel, after_ms, |it, context| {
+        it.look_whether_down(Id::Master, context);
+        it.ask_others(Peers::WithoutFreshAnswer, context);
+        it.look_whether_objectively_down(context);
+    })
+}
+
+#[test]
+fn a_master_is_down_only_when_its_limit_is_past() {
+    for (unanswered_since_ms, role, limit_ms) in
+        [(NOW_MS, Role::Master, 5000), (0, Role::Replica, 25_000)]
+    {
+        let mut sentinel = lone_sentinel(0, 2);
+        sentinel.group.master.link.unanswered_since_ms = unanswered_since_ms;
+        sentinel.group.master.role = role;
+        assert_eq!(look(&mut sentinel, limit_ms), NOTHING);
+        assert_eq!(look(&mut sentinel, limit_ms + 1), ["+sdown"]);
+    }
+}
+
+#[test]
+fn the_answer_of_a_peer_counts_for_five_seconds() {
+    let mut sentinel = lone_sentinel(0, 2);
+    sentinel.group.master.link.unanswered_since_ms = 1;
+    let peer = &mut sentinel.group.sentinels[0].peer;
+    (peer.says_down, peer.voted_for) = (true, Some("me".to_owned()));
+    assert_eq!(look(&mut sentinel, 0), ["+sdown", "+odown"]);
+    assert_eq!(look(&mut sentinel, 5000), NOTHING);
+    assert_eq!(look(&mut sentinel, 5001), ["-odown"]);
+    assert_eq!(sentinel.group.sentinels[0].peer.voted_for, None);
+}
+
+#[test]
+fn only_a_new_candidate_asks_a_peer_that_has_answered_within_a_second() {
+    for (peers, after_ms, asks) in [
+        (Peers::All, 0, true),
+        (Peers::WithoutFreshAnswer, 999, false),
+        (Peers::WithoutFreshAnswer, 1000, true),
+    ] {
+        let mut sentinel = lone_sentinel(0, 1);
+        sentinel.group.master.is_down = true;
+        sentinel.group.sentinels[0].link.is_disconnected = true;
+        events_at(&mut sentinel, 0, |it, context| it.reconnect(Id::Sentinel(0), context));
+        events_at(&mut sentinel, after_ms, |it, context| it.ask_others(peers, context));
+        let pending = &sentinel.group.sentinels[0].link.pending;
+        assert_eq!(pending.contains(&Asked::IsMasterDown), asks, "after {after_ms} ms");
+    }
 }

@@ -4,7 +4,10 @@ mod clients;
 mod discovery;
 mod down;
 mod failover;
+mod reconfigure;
 mod restart;
+mod select;
+mod steps;
 mod tilt;
 mod votes;
 
@@ -74,6 +77,37 @@ fn lone_sentinel(replicas: u16, peers: u16) -> Sentinel {
     sentinel.group.master = healthy(1, Role::Master);
     sentinel.group.replicas = (0..replicas).map(|at| healthy(2 + at, Role::Replica)).collect();
     sentinel.group.sentinels = (0..peers).map(|at| healthy(12 + at, Role::Master)).collect();
+    sentinel
+}
+
+/// Lets a lone Sentinel act so long after `NOW_MS`, and returns its events.
+fn events_at(
+    sentinel: &mut Sentinel,
+    after_ms: i64,
+    act: impl FnOnce(&mut Sentinel, &mut Context<'_>),
+) -> Vec<&'static str> {
+    let mut effects = Vec::new();
+    sentinel.now_ms = NOW_MS + after_ms;
+    act(sentinel, &mut Context::new(Default::default(), &mut 0, &mut effects));
+    let event = |effect| match effect {
+        Effect::Note(Note::Sentinel { event, .. }) => Some(event),
+        _ => None,
+    };
+    effects.into_iter().filter_map(event).collect()
+}
+
+const NOTHING: [&str; 0] = [];
+
+fn go_on(sentinel: &mut Sentinel, after_ms: i64) -> Vec<&'static str> {
+    events_at(sentinel, after_ms, Sentinel::go_on_with_failover)
+}
+
+/// A lone Sentinel that has just told its first replica to become the master.
+fn promoting(replicas: u16) -> Sentinel {
+    let mut sentinel = lone_sentinel(replicas, 2);
+    events_at(&mut sentinel, 0, |it, context| it.start_failover(true, context));
+    let told = [(); 3].map(|()| go_on(&mut sentinel, 0));
+    assert_eq!(told[2], ["+failover-state-wait-promotion"]);
     sentinel
 }
 

@@ -74,3 +74,36 @@ fn votes_of_other_epochs_do_not_count() {
         assert_eq!(sentinel.is_elected_in(7), is_elected, "votes of the epochs {own} and {peers}");
     }
 }
+
+#[test]
+fn a_leader_needs_both_its_quorum_and_more_than_half_of_all_sentinels() {
+    for (sentinels, quorum, needed) in [(2, 1, 2), (3, 1, 2), (4, 2, 3), (5, 2, 3), (5, 4, 4)] {
+        for votes in 1..=sentinels {
+            let mut peers = vec![("other", 7); sentinels - 1];
+            peers[..votes - 1].fill(("me", 7));
+            let mut sentinel = with_votes(&peers);
+            sentinel.settings.quorum = quorum;
+            events_at(&mut sentinel, 0, |it, context| it.consider_candidate(7, "me", context));
+            assert_eq!(sentinel.is_elected_in(7), votes >= needed, "{votes} of {sentinels}");
+        }
+    }
+}
+
+#[test]
+fn an_unused_vote_goes_to_the_candidate_with_most_votes() {
+    let mut sentinel = with_votes(&[("a", 7), ("b", 7), ("b", 7)]);
+    events_at(&mut sentinel, 0, |it, context| it.vote_for_favourite(7, context));
+    assert_eq!(sentinel.group.leader.as_deref(), Some("b"));
+}
+
+#[test]
+fn a_vote_holds_back_a_failover_for_twice_the_timeout_and_less_than_a_second() {
+    let mut sentinel = lone_sentinel(0, 2);
+    (sentinel.group.master.is_down, sentinel.group.is_objectively_down) = (true, true);
+    events_at(&mut sentinel, 0, |it, context| it.consider_candidate(1, "other", context));
+    for (after_ms, begins) in [(359_999, false), (361_000, true)] {
+        events_at(&mut sentinel, after_ms, |it, context| {
+            assert_eq!(it.start_failover_if_needed(context), begins);
+        });
+    }
+}
