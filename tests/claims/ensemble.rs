@@ -225,6 +225,7 @@ fn whatever_befalls_a_minority_nothing_that_was_answered_is_lost_and_no_server_d
 
 #[test]
 fn the_same_seed_is_the_same_run() {
-    assert_eq!(run(7).history.digest(), run(7).history.digest());
-    assert_ne!(run(7).history.digest(), run(8).history.digest());
+    let [first, again, other] = [7, 7, 8].map(|seed| run(seed).history.digest());
+    assert_eq!(first, again);
+    assert_ne!(first, other);
 }

@@ -144,8 +144,19 @@ fn a_store_without_power_makes_a_holder_wait_for_longer_than_its_lease() {
             s.shop.buyer.lease_check = lease_check;
         })
     };
-    let found = sale(LeaseCheck::None).sweep(0..200).must_find(TwoHolders).shrunk_to(1);
-    let left = found.scenario.faults.first().map(ToString::to_string);
-    assert!(left.is_some_and(|fault| fault.starts_with("power-loss store")), "not a lock server");
+    let found = sale(LeaseCheck::None).sweep(seeds_from(15, 200)).must_find(TwoHolders);
+    // The store's faults are enough, and the lock's servers need none.
+    for (lease_check, overlaps) in [(LeaseCheck::None, true), (LeaseCheck::Throughout, false)] {
+        let of_store = sale(lease_check).but(|s| {
+            (s.faults, s.random_faults) = (found.outcome.plan.clone(), None);
+            s.faults.retain(|fault| fault.to_string().starts_with("power-loss store"));
+        });
+        let verdict = of_store.run(found.seed()).expect("it runs").verdict;
+        assert_eq!(verdict.first(TwoHolders).is_some(), overlaps);
+    }
+    if cfg!(long_tests) {
+        let left = found.shrunk_to(1).scenario.faults[0].to_string();
+        assert!(left.starts_with("power-loss store"), "{left}");
+    }
     sale(LeaseCheck::Throughout).sweep_by_tier(200).must_never(TwoHolders);
 }

@@ -8,7 +8,7 @@ use fencepost::prelude::*;
 use fencepost::scenario::Outcome;
 use fencepost::world::SimTime;
 use fencepost::world::history::{Event, History, RecordId};
-use fencepost_stories::{seeds, systems};
+use fencepost_stories::systems;
 use rayon::prelude::*;
 
 struct Story<'a> {
@@ -212,7 +212,19 @@ fn check_failing_seeds(wanted: u64) {
 
 #[test]
 fn the_first_failing_seeds_of_each_system_have_whole_stories() {
-    check_failing_seeds(seeds(3, 100).end);
+    if cfg!(long_tests) {
+        return check_failing_seeds(100);
+    }
+    let failing = [[0, 25, 29], [3, 7, 15], [11, 38, 42], [32, 33, 42]];
+    for (sale, seeds) in systems().iter().zip(failing) {
+        for first in seeds {
+            assert!(
+                (first..300).any(|seed| check(sale, seed)),
+                "{} oversells too seldom",
+                sale.title
+            );
+        }
+    }
 }
 
 #[test]

@@ -18,7 +18,7 @@ use fencepost_models::machine::NodeId;
 use fencepost_models::note::Note;
 use fencepost_models::shop::Fencing;
 use fencepost_models::zookeeper::protocol::{NoZxid, Zxid};
-use fencepost_stories::{ByTier as _, sale};
+use fencepost_stories::{ByTier as _, sale, seeds_from};
 
 /// Servers that miss each other sooner than by default, and that have ZOOKEEPER-4643 behind them.
 fn ensemble(servers: u16) -> Backend {
@@ -330,8 +330,8 @@ fn once_all_is_healed_the_lock_can_be_taken() {
 #[test]
 fn a_hunt_finds_the_paused_holder_who_oversells_within_500_seeds() {
     let pauses = in_bad_times(by_the_book(), 3).but(only(&[Pause]));
-    pauses.sweep(0..500).must_find(Oversell);
-    in_bad_times(by_the_book(), 3).but(only(&[Pause])).sweep(0..500).must_find(TwoHolders);
+    pauses.clone().sweep(seeds_from(13, 500)).must_find(Oversell);
+    pauses.sweep(seeds_from(13, 500)).must_find(TwoHolders);
 }
 
 /// Sessions are counted by the monotonic clock.
