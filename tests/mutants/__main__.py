@@ -35,10 +35,17 @@ TIMEOUT = 3
 Mutant = dict[str, Any]
 
 
+def only(files: set[str]) -> list[str]:
+    """Returns the options for these files. Without their packages, the tool would parse the whole workspace."""
+    manifests = {next(it for folder in Path(file).parents for it in folder.glob("Cargo.toml")) for file in files}
+    packages = [tomllib.loads(it.read_text())["package"]["name"] for it in manifests]
+    return sorted([f"--package={it}" for it in packages] + [f"--file={it}" for it in files])
+
+
 def in_scope() -> list[Mutant]:
     scope = tomllib.loads((HERE / "scope.toml").read_text())
     patterns = [(file, "*") for file in scope["files"]] + [(file, it) for file, names in scope["functions"].items() for it in names]
-    listed = json.loads(subprocess.check_output([*TOOL, "--list", "--json", *(f"--file={file}" for file, _ in patterns)]))
+    listed = json.loads(subprocess.check_output([*TOOL, "--list", "--json", *only({file for file, _ in patterns})]))
     mutants = []
     for file, function in patterns:
         found = [it for it in listed if fnmatch(it["file"], file) and fnmatch(function_of(it), function)]
@@ -70,8 +77,8 @@ def without_equivalent(mutants: list[Mutant]) -> list[Mutant]:
 
 
 def run(mutants: list[Mutant], in_place: bool) -> int:
-    chosen = {word for it in mutants for word in (f"--file={it['file']}", f"--re=^{re.escape(it['name'])}$")}
-    command = [*TOOL, "--output=target", "--cargo-arg=--lib", *sorted(chosen), "--in-place" if in_place else "--gitignore=true"]
+    chosen = only({it["file"] for it in mutants}) + [f"--re=^{re.escape(it['name'])}$" for it in mutants]
+    command = [*TOOL, "--output=target", "--cargo-arg=--lib", *chosen, "--in-place" if in_place else "--gitignore=true"]
     # A failing test must leave no snapshot and no saved case in the sources.
     variables = {"CARGO_INCREMENTAL": "1", "INSTA_UPDATE": "no", "PROPTEST_DISABLE_FAILURE_PERSISTENCE": "1"}
     code = subprocess.run(command, env=os.environ | variables).returncode
