@@ -12,6 +12,7 @@ import argparse
 import json
 import os
 import re
+import signal
 import subprocess
 import sys
 from fnmatch import fnmatch
@@ -81,6 +82,8 @@ def run(mutants: list[Mutant], in_place: bool) -> int:
     command = [*TOOL, "--output=target", "--cargo-arg=--lib", *chosen, "--in-place" if in_place else "--gitignore=true"]
     # A failing test must leave no snapshot and no saved case in the sources.
     variables = {"CARGO_INCREMENTAL": "1", "INSTA_UPDATE": "no", "PROPTEST_DISABLE_FAILURE_PERSISTENCE": "1"}
+    # After Ctrl-C, Python would kill the tool before it has taken its mutant out of the sources.
+    signal.signal(signal.SIGINT, lambda *_: None)
     code = subprocess.run(command, env=os.environ | variables).returncode
     return bool(Path("target/mutants.out/missed.txt").read_text()) if code == TIMEOUT else code
 

@@ -152,7 +152,9 @@ fn a_failover_does_not_wait_for_a_replica_that_does_not_follow() {
     let down_after = Duration::from_secs(30);
     let mut rig = group_with(&SentinelSettings { down_after, parallel_syncs: 2, ..settings() });
     rig.ask(11, "SENTINEL FAILOVER mymaster");
+    let deadline_ms = rig.now_ms() + 10_000;
     while events_of(&rig, "+slave-reconf-sent").is_empty() {
+        assert!(rig.now_ms() < deadline_ms, "no replica is told");
         rig.pass(1);
     }
     let told = events_of(&rig, "+slave-reconf-sent")[0].1.clone();
