@@ -1,4 +1,5 @@
-//! Scripts with the effect of redis-semaphore's. The test `against_redis::libraries` compares them.
+//! Edited copies of redis-semaphore's scripts, which `NOTICE` credits: their commands have a forced
+//! order. The test `against_redis::libraries` compares them.
 
 pub(in crate::locks) const SCRIPTS: [(&str, &str); 2] =
     [("redis-semaphore-acquire", ACQUIRE), ("redis-semaphore-refresh", REFRESH)];
