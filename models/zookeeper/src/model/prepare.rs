@@ -3,7 +3,7 @@
 //!
 //! Source: `PrepRequestProcessor.java`.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 
 use super::protocol::{CreateMode, ErrorCode, Op, Path, SessionId, Zxid};
 use super::tree::{DataTree, Persisted, path};
@@ -42,12 +42,17 @@ impl PlannedNode {
     }
 }
 
-/// The changes that are proposed and not applied: `outstandingChanges`.
+/// The changes that are proposed and not applied, as a layer over the tree.
 #[derive(Debug, Default)]
 pub(super) struct Outstanding {
-    changes: VecDeque<PlannedNode>,
-    /// The last of each path.
-    by_path: BTreeMap<Path, PlannedNode>,
+    /// The newest plan of each path. Those up to `applied` no longer count, and wait for a sweep.
+    plans: BTreeMap<Path, PlannedNode>,
+    applied: Zxid,
+    /// When this is applied, all plans that the last sweep has kept are obsolete. To wait for that
+    /// keeps a burst of requests cheap: no plan meets more than two sweeps.
+    next_sweep: Zxid,
+    /// Within a `multi`: each path that it has changed, with the plan that it had before.
+    undo: Option<Vec<(Path, Option<PlannedNode>)>>,
 }
 
 /// The session, the zxid and the time of a request.
@@ -72,10 +77,12 @@ impl Outstanding {
     /// Returns one transaction for each part. The parts behind a refused one are not judged.
     fn all_or_nothing(&mut self, tree: &DataTree, request: &Request, parts: &[Op]) -> Vec<Txn> {
         let mut txns = Vec::with_capacity(parts.len());
+        self.undo = Some(Vec::new());
         let verdict =
             parts.iter().try_for_each(|op| self.part(tree, request, op).map(|txn| txns.push(txn)));
+        let undo = self.undo.take().unwrap_or_default();
         if let Err(refusal) = verdict {
-            self.roll_back(request.zxid);
+            self.roll_back(undo);
             txns.push(Txn::Error(refusal));
             txns.resize(parts.len(), Txn::Error(ErrorCode::RuntimeInconsistency));
         }
@@ -96,11 +103,10 @@ impl Outstanding {
     /// The paths that a session will own, in ascending order.
     fn owned_by(&self, tree: &DataTree, session: SessionId) -> Vec<Path> {
         let mut owned = tree.ephemerals(session);
-        for PlannedNode { path, stat, .. } in &self.changes {
+        for PlannedNode { path, stat, .. } in self.plans.values().filter(|it| self.counts(it)) {
             match stat {
-                Some(stat) if stat.ephemeral_owner != session => continue,
-                Some(_) => owned.insert(path.clone()),
-                None => owned.remove(path),
+                Some(stat) if stat.ephemeral_owner == session => owned.insert(path.clone()),
+                _ => owned.remove(path),
             };
         }
         owned.into_iter().collect()
@@ -114,23 +120,25 @@ impl Outstanding {
     }
 
     pub(super) fn applied(&mut self, zxid: Zxid) {
-        debug_assert!(self.changes.is_empty() == self.by_path.is_empty(), "each change has a path");
-        while self.changes.front().is_some_and(|change| change.zxid <= zxid)
-            && let Some(change) = self.changes.pop_front()
-        {
-            if self.by_path.get(&change.path).is_some_and(|last| last.zxid == change.zxid) {
-                self.by_path.remove(&change.path);
-            }
+        self.applied = zxid;
+        if zxid >= self.next_sweep {
+            self.plans.retain(|_, plan| plan.zxid > zxid);
+            self.next_sweep = self.plans.values().map(|plan| plan.zxid).max().unwrap_or(zxid);
         }
     }
 
+    fn counts(&self, plan: &PlannedNode) -> bool {
+        plan.zxid > self.applied
+    }
+
     /// Takes back what a part of a `multi` would have changed.
-    fn roll_back(&mut self, zxid: Zxid) {
-        while self.changes.back().is_some_and(|change| change.zxid == zxid) {
-            self.changes.pop_back();
+    fn roll_back(&mut self, undo: Vec<(Path, Option<PlannedNode>)>) {
+        for (path, before) in undo.into_iter().rev() {
+            match before {
+                Some(plan) => self.plans.insert(path, plan),
+                None => self.plans.remove(&path),
+            };
         }
-        self.by_path =
-            self.changes.iter().map(|change| (change.path.clone(), change.clone())).collect();
     }
 
     fn part(&mut self, tree: &DataTree, request: &Request, op: &Op) -> Result<Txn, ErrorCode> {
@@ -248,21 +256,25 @@ impl Outstanding {
 
     /// A node as it will be, if it will be there. Source: `getRecordForPath`.
     fn find(&self, tree: &DataTree, path: &str) -> Option<PlannedNode> {
-        if let Some(change) = self.by_path.get(path) {
-            return change.stat.is_some().then(|| change.clone());
+        match self.plans.get(path).filter(|plan| self.counts(plan)) {
+            Some(PlannedNode { stat: None, .. }) => None,
+            Some(plan) => Some(plan.clone()),
+            None => tree.node(path).map(|node| PlannedNode {
+                zxid: self.applied,
+                path: path.into(),
+                stat: Some(node.stat),
+                children: node.children.len(),
+            }),
         }
-        let node = tree.node(path)?;
-        let (stat, children) = (Some(node.stat), node.children.len());
-        Some(PlannedNode { zxid: Zxid::default(), path: Path::from(path), stat, children })
     }
 
     fn add(&mut self, change: PlannedNode) {
-        debug_assert!(
-            self.changes.back().is_none_or(|last| last.zxid <= change.zxid),
-            "outstanding changes are in the order of their zxids"
-        );
-        self.by_path.insert(change.path.clone(), change.clone());
-        self.changes.push_back(change);
+        debug_assert!(self.counts(&change), "a plan is newer than all that is applied");
+        let path = change.path.clone();
+        let before = self.plans.insert(path.clone(), change);
+        if let Some(undo) = &mut self.undo {
+            undo.push((path, before));
+        }
     }
 }
 
@@ -278,4 +290,39 @@ fn next_version(record: &PlannedNode, expected: i32) -> Result<i32, ErrorCode> {
 /// True for the nodes that are always there. Source: `DataTree.java`, `isSpecialPath`.
 fn is_special(path: &str) -> bool {
     matches!(path, "/" | "/zookeeper" | "/zookeeper/quota" | "/zookeeper/config")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn plan(counter: u32, path: &str) -> PlannedNode {
+        let zxid = Zxid::new(1, counter);
+        let stat = Some(Persisted::of_new(zxid, 0, SessionId(7)));
+        PlannedNode { zxid, path: path.into(), stat, children: 0 }
+    }
+
+    #[test]
+    fn applied_plans_neither_count_nor_pile_up_under_steady_load() {
+        let (tree, mut outstanding) = (DataTree::default(), Outstanding::default());
+        for counter in 1..50 {
+            outstanding.add(plan(counter, &format!("/{counter}")));
+            let Some(done) = counter.checked_sub(5) else { continue };
+            outstanding.applied(Zxid::new(1, done));
+            assert!(outstanding.find(&tree, &format!("/{done}")).is_none());
+            assert_eq!(outstanding.owned_by(&tree, SessionId(7)).len(), 5);
+            assert!(outstanding.plans.len() <= 10);
+        }
+    }
+
+    #[test]
+    fn a_refused_multi_brings_back_the_plan_before_it() {
+        let (tree, mut outstanding) = (DataTree::default(), Outstanding::default());
+        outstanding.add(plan(1, "/a"));
+        let request =
+            Request { session: SessionId(7), standing: Ok(()), zxid: Zxid::new(1, 2), time_ms: 0 };
+        let set = |version| Op::SetData { path: "/a".into(), data: "".into(), version };
+        outstanding.all_or_nothing(&tree, &request, &[set(0), set(1), set(9)]);
+        assert_eq!(outstanding.find(&tree, "/a").unwrap().stat, plan(1, "/a").stat);
+    }
 }

@@ -3,7 +3,7 @@
 
 use super::node::Node;
 use super::turn::shown;
-use super::{Body, BusMessage, Cluster, NodeName, Order, SlotSet, Turn};
+use super::{Body, BusMessage, Chore, Cluster, NodeName, Order, SlotSet, Turn};
 
 impl Cluster {
     /// Handles the slots in a node's ping.
@@ -94,8 +94,7 @@ impl Cluster {
             debug_assert!(taken.minus(claimed).is_empty(), "a node gets only slots that it claims");
             self.give_slots(sender, &taken);
             self.not_claimed = self.not_claimed.minus(&taken);
-            self.todo.save_and_sync();
-            self.todo.update_state = true;
+            self.agenda.add(&[Chore::Review, Chore::SyncedSave]);
         }
         let is_left_without = my_shard
             .and_then(|name| self.node(name))
@@ -120,8 +119,7 @@ impl Cluster {
     /// Becomes a node's replica. Source: `cluster.c`, `clusterSetMaster`, and what its callers mark.
     pub(super) fn follow(&mut self, master: NodeName) {
         self.replicate(master);
-        self.todo.save_and_sync();
-        self.todo.update_state = true;
+        self.agenda.add(&[Chore::Review, Chore::SyncedSave]);
     }
 
     /// Corrects a node that claims slots which another node owns under a greater epoch. The node

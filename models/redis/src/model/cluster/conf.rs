@@ -10,7 +10,7 @@ use bytes::Bytes;
 
 use super::node::Node;
 use super::out::Out;
-use super::{Cluster, Flags, KnownNode, NodeName, SLOTS, SlotSet};
+use super::{Chore, Cluster, Flags, KnownNode, NodeName, SLOTS, SlotSet};
 use crate::machine::{DiskOperation, DiskToken};
 use crate::model::address::node as node_at;
 
@@ -46,8 +46,7 @@ impl Cluster {
 
     /// Writes the file, and syncs it.
     pub(super) fn save(&mut self, sync: bool) {
-        self.todo.save = false;
-        self.todo.sync = false;
+        self.agenda.cancel(&[Chore::Save, Chore::SyncedSave]);
         let bytes = Bytes::from(self.conf());
         self.disk_calls += 1;
         let operation = DiskOperation::Replace { file: CONF_FILE, bytes };

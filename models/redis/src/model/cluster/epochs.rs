@@ -3,7 +3,7 @@
 use std::iter;
 
 use super::node::Node;
-use super::{Cluster, NodeName};
+use super::{Chore, Cluster, NodeName};
 
 impl Cluster {
     /// The greatest epoch that this node knows of. Source: `cluster.c`, `clusterGetMaxEpoch`.
@@ -25,7 +25,7 @@ impl Cluster {
             return false;
         }
         self.take_next_epoch();
-        self.todo.save_and_sync();
+        self.agenda.add(&[Chore::SyncedSave]);
         true
     }
 

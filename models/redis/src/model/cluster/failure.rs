@@ -3,7 +3,7 @@
 
 use super::node::Heard;
 use super::turn::shown;
-use super::{Body, Cluster, Flags, NodeName, Turn};
+use super::{Body, Chore, Cluster, Flags, NodeName, Turn};
 use crate::model::Feature;
 
 /// The number of node timeouts for which a report counts. Source: `cluster.h`,
@@ -57,9 +57,9 @@ impl Cluster {
         self.note("fail", address);
         if self.release.has(Feature::ElectsAtOnce) && self.myself.master == Some(about) {
             self.myself.flags.set(Flags::MASTER_FAILED);
-            self.todo.failover = true;
+            self.agenda.add(&[Chore::Elect]);
         }
-        self.todo.save_and_update_state();
+        self.agenda.add(&[Chore::Review, Chore::Save]);
     }
 
     /// A failed node answers again. A replica or a master without slots is taken back at once. A
@@ -77,7 +77,7 @@ impl Cluster {
         node.flags.clear(Flags::FAIL);
         let address = shown(node.address);
         self.note("fail-cleared", address);
-        self.todo.save_and_update_state();
+        self.agenda.add(&[Chore::Review, Chore::Save]);
     }
 }
 

@@ -7,7 +7,7 @@
 //!
 //! Source: `cluster.c`, "CLUSTER manual failover".
 
-use super::{Body, BusMessage, Cluster, NodeName, Order, Turn};
+use super::{Body, BusMessage, Chore, Cluster, NodeName, Order, Turn};
 use crate::machine::ConnectionId;
 
 /// How long it may take. Source: `cluster.h`, `CLUSTER_MF_TIMEOUT`.
@@ -117,7 +117,7 @@ impl Cluster {
         let awaits_offset = self.manual.is_under_way() && self.manual.master_offset.is_none();
         if awaits_offset && message.is_paused && self.is_replica_of(sender) {
             self.manual.master_offset = Some(message.offset);
-            self.todo.manual = true;
+            self.agenda.add(&[Chore::CatchUp]);
         }
     }
 
@@ -129,9 +129,9 @@ impl Cluster {
         match self.manual.master_offset.filter(|_| is_catching_up) {
             Some(goal) if goal == turn.facts.offset => {
                 self.allow_election();
-                self.todo.failover = true;
+                self.agenda.add(&[Chore::Elect]);
             }
-            Some(_) => self.todo.manual = true,
+            Some(_) => self.agenda.add(&[Chore::CatchUp]),
             None => {}
         }
     }

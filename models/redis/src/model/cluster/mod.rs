@@ -13,6 +13,8 @@
 //! watch  failure  state                silent and failed nodes, and whether the cluster works
 //! epochs  claims  slots/               the owners of slots
 //! election/  manual  migration         replicas that become masters, or change their master
+//! roles                                what a change of role entails
+//! agenda                               work that waits for the end of the turn
 //! conf                                 the state on disk
 //! commands/                            `CLUSTER`
 //! turn  out                            the interface to the server, and outgoing messages
@@ -34,6 +36,7 @@
 //!
 //! Source, unless another one is given: `cluster.c` and `cluster.h`.
 
+mod agenda;
 mod calm;
 mod claims;
 mod commands;
@@ -52,6 +55,7 @@ mod others;
 mod out;
 mod ping;
 mod receive;
+mod roles;
 mod sample;
 mod settings;
 mod slots;
@@ -63,6 +67,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
+use self::agenda::{Agenda, Chore};
 pub(crate) use self::conf::{BadConf, CONF_FILE};
 use self::election::Election;
 use self::links::Line;
@@ -140,7 +145,7 @@ pub(crate) struct Cluster {
     pfail_nodes: usize,
     /// How often [`Cluster::cron`] has run.
     turns: u64,
-    todo: Todo,
+    agenda: Agenda,
     /// How many calls to the disk are under way.
     disk_calls: u32,
     statistics: Statistics,
@@ -151,33 +156,6 @@ pub(crate) struct Cluster {
     /// Memory in which the cron lists the silent nodes.
     spare_names: Vec<NodeName>,
     random: Random,
-}
-
-/// The work that is due before the event loop sleeps: `todo_before_sleep`.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-struct Todo {
-    failover: bool,
-    manual: bool,
-    update_state: bool,
-    save: bool,
-    sync: bool,
-}
-
-impl Todo {
-    /// A manual failover waits for the replication stream, so another pass would not advance it.
-    fn needs_another_pass(self) -> bool {
-        Self { manual: false, ..self } != Self::default()
-    }
-
-    const fn save_and_sync(&mut self) {
-        self.save = true;
-        self.sync = true;
-    }
-
-    const fn save_and_update_state(&mut self) {
-        self.save = true;
-        self.update_state = true;
-    }
 }
 
 #[derive(Debug, Default)]
@@ -216,7 +194,7 @@ impl Cluster {
             manual: Manual::default(),
             pfail_nodes: 0,
             turns: 0,
-            todo: Todo::default(),
+            agenda: Agenda::default(),
             disk_calls: 0,
             statistics: Statistics::default(),
             orders: Vec::new(),
@@ -232,12 +210,12 @@ impl Cluster {
             // A node that has lost its file is not introduced again.
             None if boot.files.contains_key(LOST_AND_FOUND) => {
                 cluster.myself.name = NodeName::drawn(&mut cluster.random);
-                cluster.todo.save_and_sync();
+                cluster.agenda.add(&[Chore::SyncedSave]);
             }
             None => {
                 let known = std::mem::take(&mut cluster.settings.nodes);
                 cluster.introduce(&known, now_ms);
-                cluster.todo.save_and_sync();
+                cluster.agenda.add(&[Chore::SyncedSave]);
             }
         }
         cluster.mark_masters();
@@ -249,7 +227,7 @@ impl Cluster {
 
     /// The process has started: writes `nodes.conf` when there was none.
     pub(crate) fn start(&mut self) {
-        if self.todo.save {
+        if self.agenda.has_save() {
             self.save(true);
         }
     }
@@ -279,43 +257,6 @@ impl Cluster {
 
     pub(crate) const fn is_replica(&self) -> bool {
         self.myself.is_replica()
-    }
-
-    /// Whether [`Cluster::before_sleep`] has something to do.
-    pub(crate) fn has_work(&self) -> bool {
-        self.todo != Todo::default()
-    }
-
-    /// Does the work that is due before the event loop sleeps. Redis loops again at once if it has
-    /// something to send. So the model also does the work of that next turn, unless it waits for
-    /// the replication stream.
-    ///
-    /// Source: `cluster.c`, `clusterBeforeSleep`.
-    pub(crate) fn before_sleep(&mut self, turn: Turn<'_>) {
-        let mut has_work = self.has_work();
-        while has_work {
-            let due = std::mem::take(&mut self.todo);
-            self.work_off(due, turn);
-            has_work = self.todo.needs_another_pass();
-        }
-    }
-
-    /// Makes one pass. Work that becomes due meanwhile belongs to the next one.
-    fn work_off(&mut self, due: Todo, turn: Turn<'_>) {
-        match due {
-            Todo { manual: true, .. } if self.is_replica() => {
-                self.go_on_with_manual(turn);
-                self.go_on_with_election(turn);
-            }
-            Todo { manual: false, failover: true, .. } => self.go_on_with_election(turn),
-            _ => {}
-        }
-        if due.update_state {
-            self.update_state(turn);
-        }
-        if due.save {
-            self.save(due.sync);
-        }
     }
 
     /// Whether the server has something to do now.

@@ -86,24 +86,6 @@ impl Cluster {
         self.others.insert(node);
     }
 
-    /// A node is a master. Source: `cluster.c`, `clusterSetNodeAsMaster`.
-    pub(super) fn set_master(&mut self, name: NodeName) {
-        if self.node(name).is_none_or(|node| node.is_master()) {
-            return;
-        }
-        let had_master = self.node(name).is_some_and(|node| node.master.is_some());
-        self.set_replica_of(name, None);
-        let is_other = name != self.myself.name;
-        if let Some(node) = self.node_mut(name) {
-            node.flags.clear(Flags::REPLICA);
-            node.flags.set(Flags::MASTER);
-            if had_master && is_other {
-                node.flags.set(Flags::MIGRATE_TO);
-            }
-        }
-        self.todo.save_and_update_state();
-    }
-
     /// Sets or clears a node's master. A master with replicas may get new ones when they fail.
     /// Source: `cluster.c`, `clusterNodeAddSlave`, `clusterNodeRemoveSlave`.
     pub(super) fn set_replica_of(&mut self, name: NodeName, master: Option<NodeName>) {
@@ -119,29 +101,10 @@ impl Cluster {
         }
     }
 
-    /// This node becomes another's replica. Source: `cluster.c`, `clusterSetMaster`.
-    pub(super) fn replicate(&mut self, master: NodeName) {
-        debug_assert!(master != self.myself.name, "a node never replicates itself");
-        self.note("replicates", self.shown(master));
-        if self.myself.is_master() {
-            self.myself.demote();
-            self.cancel_slot_moves();
-        }
-        self.set_replica_of(self.myself.name, Some(master));
-        self.order_to_follow();
-        self.reset_manual();
-        self.forget_election();
-    }
-
     /// Tells the server to follow this node's master, if its address is known.
     pub(super) fn order_to_follow(&mut self) {
         let address = self.my_master().and_then(|master| master.address);
         self.orders.extend(address.map(Order::Follow));
-    }
-
-    pub(super) fn become_master(&mut self) {
-        self.set_master(self.myself.name);
-        self.orders.push(Order::Lead);
     }
 
     /// Ignores gossip about a node for a while. Source: `cluster.c`, `clusterBlacklistAddNode`.

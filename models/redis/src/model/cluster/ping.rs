@@ -5,7 +5,7 @@
 
 use super::links::Line;
 use super::node::Node;
-use super::{Body, BusMessage, Cluster, Flags, NodeName, Turn};
+use super::{Body, BusMessage, Chore, Cluster, Flags, NodeName, Turn};
 use crate::machine::{ConnectionId, NodeId};
 
 /// Who has answered on a connection that this node has opened.
@@ -74,7 +74,7 @@ impl Cluster {
     fn admit(&mut self, peer: NodeId, meet: &BusMessage, turn: Turn<'_>) {
         let name = NodeName::drawn(&mut self.random);
         self.add_node(Node::new(name, Some(peer), Flags::HANDSHAKE, turn.now_ms));
-        self.todo.save = true;
+        self.agenda.add(&[Chore::Save]);
         self.hear_gossip(None, meet, turn);
     }
 
@@ -105,7 +105,7 @@ impl Cluster {
         node.flags.clear(Flags::HANDSHAKE);
         node.flags.set(message.flags.role());
         self.rename(called, message.sender);
-        self.todo.save = true;
+        self.agenda.add(&[Chore::Save]);
     }
 
     fn forget_address(&mut self, name: NodeName) {
@@ -113,7 +113,7 @@ impl Cluster {
         node.address = None;
         node.flags.set(Flags::NOADDR);
         self.drop_link(name);
-        self.todo.save = true;
+        self.agenda.add(&[Chore::Save]);
     }
 
     fn hear_address(&mut self, sender: NodeName, peer: NodeId) {
@@ -126,13 +126,18 @@ impl Cluster {
     fn relocate(&mut self, name: NodeName, address: Option<NodeId>) {
         let has_moved = self.others.get(name).is_some_and(|node| node.address != address);
         if has_moved && let Some(node) = self.others.get_mut(name) {
-            node.address = address;
             node.flags.clear(Flags::NOADDR);
-            self.drop_link(name);
-            self.todo.save_and_update_state();
-            if self.is_replica_of(name) {
-                self.order_to_follow();
-            }
+            node.address = address;
+            self.agenda.add(&[Chore::Review, Chore::Save]);
+            self.leave_old_address(name);
+        }
+    }
+
+    /// The bus and the replication stream may both be connected to where a node was.
+    fn leave_old_address(&mut self, name: NodeName) {
+        self.drop_link(name);
+        if self.is_replica_of(name) {
+            self.order_to_follow();
         }
     }
 
@@ -151,7 +156,7 @@ impl Cluster {
     fn clear_suspicion(&mut self, name: NodeName) {
         let Some(node) = self.others.get_mut(name) else { return };
         node.flags.clear(Flags::PFAIL);
-        self.todo.save_and_update_state();
+        self.agenda.add(&[Chore::Review, Chore::Save]);
     }
 
     /// A replica that never stands for election does not count in the ranks of the others.
@@ -164,24 +169,6 @@ impl Cluster {
                 true => node.flags.set(Flags::NOFAILOVER),
                 false => node.flags.clear(Flags::NOFAILOVER),
             }
-        }
-    }
-
-    /// A node that names no master is one.
-    fn hear_role(&mut self, sender: NodeName, master: Option<NodeName>) {
-        let Some(master) = master else { return self.set_master(sender) };
-        let Some(node) = self.node(sender) else { return };
-        let has_stepped_down = node.is_master();
-        let has_new_master = node.master != Some(master) && self.node(master).is_some();
-        // The slots go between the two roles, so the sender's new shard keeps its channels.
-        if has_stepped_down && let Some(node) = self.node_mut(sender) {
-            node.demote();
-            self.take_all_slots(sender);
-            self.todo.save_and_update_state();
-        }
-        if has_new_master {
-            self.set_replica_of(sender, Some(master));
-            self.todo.save = true;
         }
     }
 }

@@ -4,7 +4,7 @@
 //! Source: `cluster.c`, `clusterProcessPacket`.
 
 use super::links::Line;
-use super::{Body, BusMessage, Cluster, Flags, NodeName, Order, SlotSet, Turn};
+use super::{Body, BusMessage, Chore, Cluster, Flags, NodeName, Order, SlotSet, Turn};
 use crate::machine::ConnectionId;
 
 impl Cluster {
@@ -73,7 +73,7 @@ impl Cluster {
         }
         if is_newer && let Some(node) = self.node_mut(sender) {
             node.config_epoch = message.config_epoch;
-            self.todo.save_and_sync();
+            self.agenda.add(&[Chore::SyncedSave]);
             if message.master.is_none() {
                 self.hear_of_winner(message.config_epoch);
             }
@@ -120,7 +120,7 @@ impl Cluster {
         };
         node.config_epoch = epoch;
         self.set_master(about);
-        self.todo.save_and_sync();
+        self.agenda.add(&[Chore::SyncedSave]);
         self.hear_claim(about, epoch, slots, turn);
     }
 }

@@ -14,7 +14,7 @@
 //!
 //! Source: `cluster.c`, `clusterUpdateState`.
 
-use super::{Cluster, Flags, SLOTS, Turn};
+use super::{Chore, Cluster, Flags, SLOTS, Turn};
 
 /// How long a master that comes back to the majority serves nothing: the node timeout within these
 /// bounds, in milliseconds.
@@ -38,7 +38,7 @@ enum Health {
 impl Cluster {
     /// Looks again whether the cluster works.
     pub(super) fn update_state(&mut self, turn: Turn<'_>) {
-        self.todo.update_state = false;
+        self.agenda.cancel(&[Chore::Review]);
         let first_looked_ms = *self.first_looked_ms.get_or_insert(turn.now_ms);
         if self.must_wait(turn.now_ms - first_looked_ms, WRITABLE_DELAY_MS) {
             return;

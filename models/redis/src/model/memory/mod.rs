@@ -22,6 +22,8 @@ mod weight;
 
 pub(crate) use self::weight::{EMPTY_SERVER_BYTES, usage_bytes, used_bytes};
 
+use std::iter;
+
 use bytes::Bytes;
 use smallvec::SmallVec;
 
@@ -104,46 +106,42 @@ impl Memory {
         match self.policy {
             NoEviction => None,
             AllKeysRandom | VolatileRandom => self.choose_any(data),
-            _ => self.choose_best(data),
+            // Stale entries can keep a whole sample out of the pool. The first try clears them away.
+            _ => self.choose_best(data).or_else(|| self.choose_best(data)),
         }
     }
 
     /// Any key of the next database that has one.
     fn choose_any(&mut self, data: &mut Data) -> Option<Candidate> {
-        for _ in Database::all() {
-            self.last = self.last.next();
-            if let Some(key) = self.sample(1, self.last, data).pop() {
-                return Some((self.last, key));
-            }
-        }
-        None
+        let in_turn = iter::successors(Some(self.last.next()), |database| Some(database.next()));
+        in_turn
+            .take(Database::COUNT.into())
+            .find_map(|database| Some((database, self.sample(1, database, data).pop()?)))
+            .inspect(|(database, _)| self.last = *database)
     }
 
+    /// The best key of the pool, once it has seen new samples.
     fn choose_best(&mut self, data: &mut Data) -> Option<Candidate> {
-        loop {
-            let mut is_empty = true;
-            for database in Database::all() {
-                for key in self.sample(self.samples, database, data) {
-                    is_empty = false;
-                    let score = self.score(database, &key, data);
-                    self.pool.offer(score, (database, key));
-                }
-            }
-            if is_empty {
-                return None;
-            }
-            // Some of the pool may be gone, or may have lost their expiry.
-            while let Some((database, key)) = self.pool.pop() {
-                let keyspace = data.keyspace.of(database);
-                let is_there = match self.takes_all() {
-                    true => keyspace.contains(&key),
-                    false => keyspace.expiry(&key).is_some(),
-                };
-                if is_there {
-                    return Some((database, key));
-                }
+        if self.offer_samples(data) == 0 {
+            return None;
+        }
+        let takes_all = self.takes_all();
+        self.pool.take_best(|(database, key)| {
+            let keyspace = data.keyspace.of(*database);
+            if takes_all { keyspace.contains(key) } else { keyspace.expiry(key).is_some() }
+        })
+    }
+
+    /// Offers the pool a sample of each database. Returns the number of keys in them.
+    fn offer_samples(&mut self, data: &mut Data) -> usize {
+        let mut offered = 0;
+        for database in Database::all() {
+            for key in self.sample(self.samples, database, data) {
+                self.pool.offer(self.score(database, &key, data), (database, key));
+                offered += 1;
             }
         }
+        offered
     }
 
     /// The higher, the better it is that the key goes. Source: `evict.c`, `evictionPoolPopulate`.

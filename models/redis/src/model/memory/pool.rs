@@ -29,8 +29,13 @@ impl Pool {
         }
     }
 
-    /// Takes out the best key.
-    pub(super) fn pop(&mut self) -> Option<Candidate> {
+    /// Takes out the best key that may still be evicted, and forgets the stale ones above it.
+    pub(super) fn take_best(
+        &mut self,
+        is_eligible: impl Fn(&Candidate) -> bool,
+    ) -> Option<Candidate> {
+        let best = self.entries.iter().rposition(|(_, key)| is_eligible(key));
+        self.entries.truncate(best.map_or(0, |place| place + 1));
         self.entries.pop().map(|(_, key)| key)
     }
 }
@@ -45,7 +50,8 @@ mod tests {
         for score in [5, 19, 3, 17, 11, 7, 2, 13, 0, 20, 1, 18, 4, 16, 6, 15, 8, 14, 9, 12, 10] {
             pool.offer(score, (Database::default(), Bytes::from(score.to_string())));
         }
-        let kept: Vec<_> = std::iter::from_fn(|| pool.pop()).map(|(_, key)| key).collect();
+        let kept: Vec<_> =
+            std::iter::from_fn(|| pool.take_best(|_| true)).map(|(_, key)| key).collect();
         let best: Vec<_> = (5..=20_u64).rev().map(|score| Bytes::from(score.to_string())).collect();
         assert_eq!(kept, best);
     }

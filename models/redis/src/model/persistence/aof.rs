@@ -196,25 +196,29 @@ impl Aof {
     /// Redis's clock stands still while its thread is in a call: `now_ms` is when the flush began, and
     /// so is `was_syncing_behind`.
     fn sync_if_due(&mut self, now_ms: i64, was_syncing_behind: bool, context: &mut Context<'_>) {
-        const SYNC: DiskOperation = DiskOperation::Sync { file: AOF_FILE };
         match self.policy {
-            AppendFsync::No => {}
-            AppendFsync::Always => {
-                self.call = Some(Call::Sync { began_ms: now_ms });
-                context.disk(Self::SYNC, SYNC);
-            }
-            AppendFsync::EverySecond if now_ms - self.last_sync_ms >= 1000 => {
-                if !was_syncing_behind {
-                    debug_assert!(!self.is_syncing_behind, "one background fsync runs at a time");
-                    self.is_syncing_behind = true;
-                    self.sync_begun_to = self.offset;
-                    self.sync_begun_bytes = self.written_bytes;
-                    context.disk(Self::SYNC_BEHIND, SYNC);
-                }
+            AppendFsync::Always => self.sync_and_block(now_ms, context),
+            AppendFsync::EverySecond if now_ms.saturating_sub(self.last_sync_ms) >= 1_000 => {
+                // A second that finds the disk busy goes without an fsync of its own.
                 self.last_sync_ms = now_ms;
+                if !was_syncing_behind {
+                    self.sync_behind(context);
+                }
             }
-            AppendFsync::EverySecond => {}
+            _ => {}
         }
+    }
+
+    fn sync_and_block(&mut self, began_ms: i64, context: &mut Context<'_>) {
+        self.call = Some(Call::Sync { began_ms });
+        context.disk(Self::SYNC, DiskOperation::Sync { file: AOF_FILE });
+    }
+
+    fn sync_behind(&mut self, context: &mut Context<'_>) {
+        debug_assert!(!self.is_syncing_behind, "one fsync runs in the background at a time");
+        self.is_syncing_behind = true;
+        (self.sync_begun_bytes, self.sync_begun_to) = (self.written_bytes, self.offset);
+        context.disk(Self::SYNC_BEHIND, DiskOperation::Sync { file: AOF_FILE });
     }
 
     /// The disk is done with something. Says whether the thread for commands is free *again*: it was

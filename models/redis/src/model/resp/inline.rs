@@ -26,8 +26,9 @@ fn take_word(mut rest: &[u8]) -> Option<(Vec<u8>, &[u8])> {
     loop {
         match rest {
             [] | [b' ' | b'\n' | b'\r' | b'\t', ..] => return Some((word, rest)),
-            [b'"', after @ ..] => return take_quoted(word, after).and_then(closed),
-            [b'\'', after @ ..] => return take_single_quoted(word, after).and_then(closed),
+            [quote @ (b'"' | b'\''), after @ ..] => {
+                return take_quoted(word, *quote, after).and_then(closed);
+            }
             [byte, after @ ..] => {
                 word.push(*byte);
                 rest = after;
@@ -41,56 +42,29 @@ fn closed((word, rest): (Vec<u8>, &[u8])) -> Option<(Vec<u8>, &[u8])> {
     rest.first().is_none_or(|byte| matches!(byte, b' ' | b'\t'..=b'\r')).then_some((word, rest))
 }
 
-fn take_quoted(mut word: Vec<u8>, mut rest: &[u8]) -> Option<(Vec<u8>, &[u8])> {
-    loop {
-        match rest {
-            [] => return None,
-            [b'"', after @ ..] => return Some((word, after)),
-            [b'\\', b'x', high, low, after @ ..]
-                if high.is_ascii_hexdigit() && low.is_ascii_hexdigit() =>
-            {
-                word.push(hexadecimal(*high) << 4 | hexadecimal(*low));
-                rest = after;
-            }
-            [b'\\', escaped, after @ ..] => {
-                word.push(match escaped {
-                    b'n' => b'\n',
-                    b'r' => b'\r',
-                    b't' => b'\t',
-                    b'b' => 0x08,
-                    b'a' => 0x07,
-                    other => *other,
-                });
-                rest = after;
-            }
-            [byte, after @ ..] => {
-                word.push(*byte);
-                rest = after;
-            }
-        }
+/// Adds the text before the closing `quote` to the word. Also returns what follows that quote.
+fn take_quoted(mut word: Vec<u8>, quote: u8, mut rest: &[u8]) -> Option<(Vec<u8>, &[u8])> {
+    while *rest.first()? != quote {
+        let (byte, width) = escape(quote, rest).unwrap_or((rest[0], 1));
+        word.push(byte);
+        rest = &rest[width..];
     }
+    Some((word, &rest[1..]))
 }
 
-fn take_single_quoted(mut word: Vec<u8>, mut rest: &[u8]) -> Option<(Vec<u8>, &[u8])> {
-    loop {
-        match rest {
-            [] => return None,
-            [b'\'', after @ ..] => return Some((word, after)),
-            [b'\\', b'\'', after @ ..] => {
-                word.push(b'\'');
-                rest = after;
-            }
-            [byte, after @ ..] => {
-                word.push(*byte);
-                rest = after;
-            }
-        }
+/// The value and the width of the escape sequence that the text begins with, if there is one.
+fn escape(quote: u8, text: &[u8]) -> Option<(u8, usize)> {
+    const CONTROLS: [(u8, u8); 5] = [(b'a', 7), (b'b', 8), (b't', 9), (b'n', 10), (b'r', 13)];
+    let [b'\\', name, ..] = *text else { return None };
+    if quote == b'\'' {
+        return (name == quote).then_some((quote, 2));
     }
+    let control = CONTROLS.iter().find(|(letter, _)| *letter == name);
+    hex_escape(text).or(Some((control.map_or(name, |(_, byte)| *byte), 2)))
 }
 
-fn hexadecimal(digit: u8) -> u8 {
-    match digit {
-        b'0'..=b'9' => digit - b'0',
-        _ => (digit | 0x20) - b'a' + 10,
-    }
+fn hex_escape(text: &[u8]) -> Option<(u8, usize)> {
+    let [b'\\', b'x', high, low, ..] = *text else { return None };
+    let digit = |byte: u8| char::from(byte).to_digit(16);
+    Some((u8::try_from(digit(high)? * 16 + digit(low)?).ok()?, 4))
 }

@@ -1,7 +1,7 @@
 //! Decides which instances are down: in this Sentinel's own view (SDOWN), and by a quorum of
 //! Sentinels (ODOWN).
 
-use super::instance::{Id, Instance, Role};
+use super::instance::{Id, Instance, PeerFacts, Role};
 use super::link::Asked;
 use super::vote::NOBODY;
 use super::{Sentinel, command, period};
@@ -23,19 +23,33 @@ pub(super) enum Peers {
     WithoutFreshAnswer,
 }
 
-impl Instance {
-    /// Handles another Sentinel's opinion of the master, and its vote. Source:
-    /// `sentinelReceiveIsMasterDownReply`.
-    pub(super) fn is_asked_about_master(&mut self, reply: &Reply, now_ms: i64) {
-        let Reply::Array(items) = reply else { return };
-        let [Reply::Int(is_down), Reply::Bulk(leader), Reply::Int(epoch)] = &items[..] else {
-            return;
+/// A peer's reply to `SENTINEL IS-MASTER-DOWN-BY-ADDR`. Source: `sentinelReceiveIsMasterDownReply`.
+struct Opinion {
+    is_down: bool,
+    /// The Sentinel that has the peer's vote, and the epoch.
+    vote: Option<(String, u64)>,
+}
+
+impl Opinion {
+    fn parse(reply: &Reply) -> Option<Self> {
+        let Reply::Array(parts) = reply else { return None };
+        let [Reply::Int(down), Reply::Bulk(name), Reply::Int(epoch)] = &parts[..] else {
+            return None;
         };
-        self.peer.said_ms = now_ms;
-        self.peer.says_down = *is_down == 1;
-        if leader != NOBODY {
-            self.peer.voted_for = Some(String::from_utf8_lossy(leader).into_owned());
-            self.peer.voted_epoch = u64::try_from(*epoch).unwrap_or(0);
+        let name = String::from_utf8_lossy(name);
+        let vote =
+            (name != NOBODY).then(|| (name.into_owned(), u64::try_from(*epoch).unwrap_or(0)));
+        Some(Self { is_down: *down == 1, vote })
+    }
+}
+
+impl PeerFacts {
+    /// An opinion without a vote does not withdraw an earlier vote.
+    pub(super) fn hear(&mut self, reply: &Reply, now_ms: i64) {
+        let Some(Opinion { is_down, vote }) = Opinion::parse(reply) else { return };
+        (self.says_down, self.said_ms) = (is_down, now_ms);
+        if let Some((name, epoch)) = vote {
+            (self.voted_for, self.voted_epoch) = (Some(name), epoch);
         }
     }
 }

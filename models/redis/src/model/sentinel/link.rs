@@ -7,6 +7,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::instance::{Id, Instance};
+use super::pulse::Pulse;
 use super::{Sentinel, command, hello, period};
 use crate::machine::{ConnectionId, Context};
 use crate::message::Message;
@@ -61,20 +62,13 @@ pub(super) struct Link {
     pub(super) pending: VecDeque<Asked>,
     /// When something last came on the subscription: `pc_last_activity`.
     heard_ms: i64,
-    /// When a `PING` was last answered as it should be: `last_avail_time`.
-    pub(super) available_ms: i64,
-    /// When the oldest unanswered `PING` was sent, or 0: `act_ping_time`.
-    pub(super) unanswered_since_ms: i64,
-    /// When one was last sent, and when one was last answered in whatever way.
-    pub(super) pinged_ms: i64,
-    pub(super) ponged_ms: i64,
+    pub(super) pulse: Pulse,
     /// When it was last tried to connect: `last_reconn_time`.
     pub(super) tried_ms: i64,
 }
 
 impl Link {
-    /// Returns a link without connections. A `PING` counts as unanswered, so an unreachable
-    /// instance goes down. Source: `createInstanceLink`.
+    /// Returns a link without connections. Source: `createInstanceLink`.
     pub(super) const fn new(now_ms: i64) -> Self {
         Self {
             commands: None,
@@ -82,10 +76,7 @@ impl Link {
             is_disconnected: true,
             pending: VecDeque::new(),
             heard_ms: 0,
-            available_ms: now_ms,
-            unanswered_since_ms: now_ms,
-            pinged_ms: 0,
-            ponged_ms: now_ms,
+            pulse: Pulse::new(now_ms),
             tried_ms: 0,
         }
     }
@@ -97,10 +88,9 @@ impl Link {
 
     /// Since when the Sentinel has waited for a sign of life, if it waits for one.
     pub(super) const fn unresponsive_since_ms(&self) -> Option<i64> {
-        match (self.unanswered_since_ms, self.is_disconnected) {
-            (0, false) => None,
-            (0, true) => Some(self.available_ms),
-            (pinged_ms, _) => Some(pinged_ms),
+        match self.pulse.doubted_ms() {
+            None if self.is_disconnected => Some(self.pulse.alive_ms()),
+            doubted_ms => doubted_ms,
         }
     }
 
@@ -146,8 +136,7 @@ impl Link {
         context: &mut Context<'_>,
     ) {
         let is_old = |connection: &Connection| now_ms - connection.since_ms > period::LINK_LEAST;
-        let ignores_pings = self.unanswered_since_ms != 0
-            && now_ms - self.unanswered_since_ms.max(self.ponged_ms) > down_after_ms / 2;
+        let ignores_pings = self.pulse.is_mute_for(down_after_ms / 2, now_ms);
         let misses_hellos = now_ms - self.heard_ms > SUBSCRIPTION_SILENCE_MS;
         if ignores_pings && self.commands.as_ref().is_some_and(is_old) {
             self.close_commands(context);

@@ -14,6 +14,7 @@
 //! settings   the settings of sentinel.conf
 //! instance   the state of a master, a replica or another Sentinel
 //! link       the connections to an instance, and the commands sent on them
+//! pulse      the PINGs on a link, and the signs of life in their replies
 //! timer      the checks that run ten to nineteen times a second, and TILT
 //! monitor    PING, INFO and hello, and the effect of their answers
 //! info       reads INFO
@@ -53,6 +54,7 @@ mod info;
 mod instance;
 mod link;
 mod monitor;
+mod pulse;
 mod report;
 mod roles;
 mod settings;

@@ -19,26 +19,8 @@ impl Instance {
     /// Source: `sentinelSendPing`.
     pub(super) fn ping(&mut self, now_ms: i64, context: &mut Context<'_>) {
         if self.link.ask(Asked::Ping, PING.clone(), context) {
-            self.link.pinged_ms = now_ms;
-            if self.link.unanswered_since_ms == 0 {
-                self.link.unanswered_since_ms = now_ms;
-            }
+            self.link.pulse.record_ping(now_ms);
         }
-    }
-
-    /// Source: `sentinelPingReplyCallback`. That a server is busy with a script does not happen.
-    fn pinged(&mut self, reply: &Reply, now_ms: i64) {
-        let is_good = match reply {
-            Reply::Status(text) | Reply::Error(text) => {
-                [&b"PONG"[..], b"LOADING", b"MASTERDOWN"].iter().any(|good| text.starts_with(good))
-            }
-            _ => false,
-        };
-        if is_good {
-            self.link.available_ms = now_ms;
-            self.link.unanswered_since_ms = 0;
-        }
-        self.link.ponged_ms = now_ms;
     }
 }
 
@@ -73,11 +55,9 @@ impl Sentinel {
         instance.info_ms == 0 || self.age_ms(instance.info_ms) > period_ms
     }
 
-    /// The period counts from the last answer. Without one, the ping is repeated twice in a period.
     fn is_ping_due(&self, id: Id) -> bool {
-        let link = &self.group.get(id).link;
         let period_ms = period::PING.min(self.settings.down_after_ms());
-        self.age_ms(link.ponged_ms) > period_ms && self.age_ms(link.pinged_ms) > period_ms / 2
+        self.group.get(id).link.pulse.is_ping_due(period_ms, self.now_ms)
     }
 
     fn is_hello_due(&self, id: Id) -> bool {
@@ -96,9 +76,9 @@ impl Sentinel {
             if instance.link.is_for_commands(connection) {
                 let Some(asked) = instance.link.pending.pop_front() else { return };
                 match (asked, reply) {
-                    (Asked::Ping, reply) => instance.pinged(reply, now_ms),
+                    (Asked::Ping, reply) => instance.link.pulse.record_reply(reply, now_ms),
                     (Asked::Info, Reply::Bulk(text)) => self.refresh(id, text, context),
-                    (Asked::IsMasterDown, reply) => instance.is_asked_about_master(reply, now_ms),
+                    (Asked::IsMasterDown, reply) => instance.peer.hear(reply, now_ms),
                     // Source: `sentinelPublishReplyCallback`: what was refused is tried again soon.
                     (Asked::Hello, reply) if !matches!(reply, Reply::Error(_)) => {
                         instance.published_ms = now_ms;

@@ -109,13 +109,10 @@ impl Sentinel {
         {
             fields.add("failover-state", step.as_str());
         }
-        let since_ms = match link.unanswered_since_ms {
-            0 => 0,
-            since_ms => now_ms - since_ms,
-        };
+        let since_ms = link.pulse.doubted_ms().map_or(0, |ping_ms| now_ms - ping_ms);
         fields.add("last-ping-sent", since_ms);
-        fields.add("last-ok-ping-reply", now_ms - link.available_ms);
-        fields.add("last-ping-reply", now_ms - link.ponged_ms);
+        fields.add("last-ok-ping-reply", now_ms - link.pulse.alive_ms());
+        fields.add("last-ping-reply", now_ms - link.pulse.last_reply_ms());
         if instance.is_down {
             fields.add("s-down-time", now_ms - instance.down_since_ms);
         }

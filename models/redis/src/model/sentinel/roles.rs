@@ -22,19 +22,17 @@ impl Sentinel {
     /// Records the role that an instance reports, which may not be the expected one.
     pub(super) fn note_role(&mut self, id: Id, role: Role, context: &mut Context<'_>) {
         let instance = self.group.get_mut(id);
-        if instance.role == role {
-            return;
-        }
-        (instance.role, instance.role_since_ms) = (role, self.now_ms);
-        if role == Role::Replica {
-            instance.replica.follows_since_ms = self.now_ms;
-        }
-        let (is_expected, rest) = match role {
-            Role::Master => (id == Id::Master, " new reported role is master"),
-            Role::Replica => (matches!(id, Id::Replica(_)), " new reported role is slave"),
+        let (is_expected, text) = match (instance.role, role) {
+            (Role::Master, Role::Master) | (Role::Replica, Role::Replica) => return,
+            (Role::Replica, Role::Master) => (id == Id::Master, " new reported role is master"),
+            (Role::Master, Role::Replica) => {
+                instance.replica.follows_since_ms = self.now_ms;
+                (matches!(id, Id::Replica(_)), " new reported role is slave")
+            }
         };
+        (instance.role, instance.role_since_ms) = (role, self.now_ms);
         let event = if is_expected { "+role-change" } else { "-role-change" };
-        self.event_about(event, id, rest, context);
+        self.event_about(event, id, text, context);
     }
 
     /// A replica reports that it is a master. Either it is the promoted one, or the Sentinel

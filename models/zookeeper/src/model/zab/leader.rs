@@ -36,11 +36,12 @@ pub(in crate::model) struct Leader {
     phase: Phase,
     /// When it gives up, unless the phase has ended by then.
     phase_ends: Mono,
+    /// The epoch that it leads. It is 0 until a quorum has reported.
     pub(super) epoch: u32,
     /// Its current epoch and its last transaction at its election.
     had: (u32, Zxid),
-    /// The servers that have reported their accepted epoch: `connectingFollowers`.
-    connecting: VecSet<ServerId>,
+    /// The greatest accepted epoch that each server has reported.
+    reports: VecMap<ServerId, u32>,
     /// The servers that have accepted the new epoch: `electingFollowers`.
     accepted: VecSet<ServerId>,
     /// The servers that have the leader's log.
@@ -60,7 +61,7 @@ impl Leader {
             phase_ends: context.clock.mono + core.settings.init_timeout(),
             epoch: 0,
             had: (core.storage.current_epoch(), core.database.tree.last_zxid()),
-            connecting: VecSet::new(),
+            reports: VecMap::new(),
             accepted: VecSet::new(),
             in_step: VecSet::new(),
             learners: VecMap::new(),
@@ -165,10 +166,12 @@ impl Leader {
         core: &mut Core,
         context: &mut Context<'_>,
     ) {
-        self.epoch = self.epoch.max(accepted_epoch.saturating_add(1));
-        self.connecting.insert(server);
-        if self.connecting.contains(&core.id) && core.settings.is_quorum(self.connecting.len()) {
-            self.phase = Phase::SavesAcceptedEpoch;
+        let report = self.reports.entry(server).or_default();
+        *report = accepted_epoch.max(*report);
+        if core.settings.is_quorum(self.reports.len())
+            && let Some(greatest) = self.reports.values().max()
+        {
+            (self.phase, self.epoch) = (Phase::SavesAcceptedEpoch, greatest.saturating_add(1));
             core.storage.set_accepted_epoch(self.epoch, context);
         }
     }

@@ -98,15 +98,14 @@ fn binary(kind: u64, bytes: &[u8]) -> Option<String> {
     })
 }
 
-/// The days count from 2000-01-01. This is Howard Hinnant's `civil_from_days`.
+/// The days count from 2000-01-01.
 fn date(days: i64) -> String {
-    let days = days + 730_425;
-    let (era, of_era) = (days.div_euclid(146_097), days.rem_euclid(146_097));
-    let year = (of_era - of_era / 1460 + of_era / 36_524 - of_era / 146_096) / 365;
-    let of_year = of_era - (365 * year + year / 4 - year / 100);
-    let since_march = (5 * of_year + 2) / 153;
-    let (month, day) = ((since_march + 2) % 12 + 1, of_year - (153 * since_march + 2) / 5 + 1);
-    format!("{:04}-{month:02}-{day:02}", era * 400 + year + i64::from(month <= 2))
+    const FIRST_DAY: i32 = datealgo::date_to_rd((2000, 1, 1));
+    // PostgreSQL has more years than the library, but the calendar repeats every 400 years.
+    const CYCLE: i64 = (datealgo::date_to_rd((2400, 1, 1)) - FIRST_DAY) as i64;
+    let (year, month, day) = datealgo::rd_to_date(FIRST_DAY + days.rem_euclid(CYCLE) as i32);
+    let year = i64::from(year) + 400 * days.div_euclid(CYCLE);
+    format!("{year:04}-{month:02}-{day:02}")
 }
 
 /// The digits have the base 10,000. The weight is the exponent of the first.
@@ -138,4 +137,25 @@ fn numeric(mut fields: Fields<'_>) -> Option<String> {
         number.truncate(end);
     }
     Some(number)
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_date_is_gregorian_over_the_whole_range_of_postgresql() {
+        for (days, text) in [
+            (0, "2000-01-01"),
+            (-1, "1999-12-31"),
+            (59, "2000-02-29"),
+            (8_825, "2024-02-29"),
+            (36_584, "2100-03-01"),
+            (-730_486, "-001-12-31"),
+            (106_751_991, "294277-01-09"),
+            (-106_751_992, "-290278-12-22"),
+            (2_147_483_647, "5881610-07-11"),
+            (-2_147_483_648, "-5877611-06-22"),
+        ] {
+            assert_eq!(super::date(days), text);
+        }
+    }
 }

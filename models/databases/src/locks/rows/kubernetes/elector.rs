@@ -8,7 +8,7 @@ use crate::machine::NodeId;
 use crate::note::ReleaseOutcome;
 use crate::process::Host;
 use crate::rows::{Caller, Id, Item};
-use crate::time::Mono;
+use crate::time::{Mono, Wall};
 
 pub(super) struct Elector {
     host: Host,
@@ -87,27 +87,33 @@ impl Elector {
         }
     }
 
-    /// Returns the Lease if the client has written it.
+    /// Returns the Lease if the client has written it. The whole attempt goes by the clocks at its
+    /// start. Source: `leaderelection.go`, `tryAcquireOrRenew`.
     async fn try_acquire_or_renew(&mut self) -> Option<Item> {
-        let now = self.host.mono();
-        let own = Item { holder: Some(self.identity), time: self.host.wall(), ..Item::default() };
-        if let Some(known) = self.lease.filter(|_| self.is_holder() && self.is_valid(now))
-            && let Some(lease) = self.write(Item { number: known.number, ..own }, Some(known)).await
-        {
-            return Some(lease);
+        let (start, time) = (self.host.mono(), self.host.wall());
+        let trusts_memory = self.is_holder() && self.is_valid(start);
+        if trusts_memory && let Some(renewed) = self.write_over(self.lease, time).await {
+            return Some(renewed);
         }
-        let Some(read) = self.api.get().await.ok()? else { return self.write(own, None).await };
+        let read = self.api.get().await.ok()?;
+        match read.is_none_or(|lease| self.consider(lease, start)) {
+            true => self.write_over(read, time).await,
+            false => None,
+        }
+    }
+
+    /// Takes in a Lease that was read. Returns whether the client may write over it.
+    fn consider(&mut self, read: Item, now: Mono) -> bool {
         self.observe(read);
-        if read.holder.is_some() && !self.is_holder() {
-            if self.is_valid(now) {
-                return None;
-            }
+        let has_rival = read.holder.is_some_and(|id| id != self.identity);
+        let is_abandoned = has_rival && !self.is_valid(now);
+        if is_abandoned {
             let (name, time) =
                 (&self.settings.name, seconds(now.saturating_since(self.observed_at)));
-            remark(&self.host, format!("has seen no change of {name} for {time} by its own clock"));
+            let text = format!("has seen no change of {name} for {time} by its own clock");
+            remark(&self.host, text);
         }
-        let number = read.number + u64::from(!self.is_holder());
-        self.write(Item { number, ..own }, Some(read)).await
+        !has_rival || is_abandoned
     }
 
     fn observe(&mut self, read: Item) {
@@ -124,7 +130,11 @@ impl Elector {
         }
     }
 
-    async fn write(&mut self, lease: Item, seen: Option<Item>) -> Option<Item> {
+    /// Makes this client the holder, if the Lease is still as seen. A new holder is one more transition.
+    async fn write_over(&mut self, seen: Option<Item>, time: Wall) -> Option<Item> {
+        let holder = Some(self.identity);
+        let number = seen.map_or(0, |seen| seen.number + u64::from(seen.holder != holder));
+        let lease = Item { holder, time, number, ..Item::default() };
         let written = self.api.put(lease, seen).await.ok()??;
         (self.lease, self.observed_at) = (Some(written), self.host.mono());
         self.lease

@@ -3,7 +3,7 @@
 use bytes::Bytes;
 
 use super::super::manual::Mode;
-use super::super::{Cluster, Flags, Node, NodeName, Order, SlotSet, Turn};
+use super::super::{Chore, Cluster, Flags, Node, NodeName, Order, SlotSet, Turn};
 use super::{integer, option, slot, unknown};
 use crate::model::address::node as node_at;
 use crate::model::commands::{error, wrong_arity};
@@ -61,7 +61,7 @@ impl Cluster {
         }
         self.remember_to_forget(name, turn.now_ms);
         self.remove_node(name);
-        self.todo.save_and_update_state();
+        self.agenda.add(&[Chore::Review, Chore::Save]);
         Ok(Reply::OK)
     }
 
@@ -82,7 +82,7 @@ impl Cluster {
             ));
         }
         self.replicate(name);
-        self.todo.save_and_update_state();
+        self.agenda.add(&[Chore::Review, Chore::Save]);
         Ok(Reply::OK)
     }
 
@@ -131,7 +131,7 @@ impl Cluster {
         }
         self.claim_under(epoch);
         self.current_epoch = self.current_epoch.max(epoch);
-        self.todo.save_and_update_state();
+        self.agenda.add(&[Chore::Review, Chore::Save]);
         Ok(Reply::OK)
     }
 
@@ -150,8 +150,7 @@ impl Cluster {
         if is_hard {
             self.take_new_identity();
         }
-        self.todo.save_and_sync();
-        self.todo.update_state = true;
+        self.agenda.add(&[Chore::Review, Chore::SyncedSave]);
         Ok(Reply::OK)
     }
 
@@ -186,7 +185,7 @@ impl Cluster {
             return Err(error("DB must be empty to perform CLUSTER FLUSHSLOTS."));
         }
         self.take_all_slots(self.myself.name);
-        self.todo.save_and_update_state();
+        self.agenda.add(&[Chore::Review, Chore::Save]);
         Ok(Reply::OK)
     }
 
@@ -239,7 +238,7 @@ impl Cluster {
                 }
             }
         }
-        self.todo.save_and_update_state();
+        self.agenda.add(&[Chore::Review, Chore::Save]);
         Ok(Reply::OK)
     }
 
@@ -286,7 +285,7 @@ impl Cluster {
                 "Invalid CLUSTER SETSLOT action or number of arguments. Try CLUSTER HELP",
             ));
         }
-        self.todo.save_and_update_state();
+        self.agenda.add(&[Chore::Review, Chore::Save]);
         Ok(Reply::OK)
     }
 

@@ -14,7 +14,7 @@ mod votes;
 
 use self::candidate::Candidacy;
 use super::gossip::Audience;
-use super::{Body, Cluster, Turn};
+use super::{Body, Chore, Cluster, Turn};
 use crate::model::Feature;
 
 /// How long votes count: this many node timeouts, and at least the minimum below.
@@ -67,7 +67,7 @@ enum Stage {
 impl Cluster {
     /// Goes on with replacing the master, as far as there is reason to and it is possible now.
     pub(super) fn go_on_with_election(&mut self, turn: Turn<'_>) {
-        self.todo.failover = false;
+        self.agenda.cancel(&[Chore::Elect]);
         match self.candidacy(turn.facts) {
             Candidacy::None => self.election.obstacle = None,
             Candidacy::Stale => self.hindered(Obstacle::DataAge, turn),
@@ -110,7 +110,9 @@ impl Cluster {
             if self.manual.is_under_way() { (0, 0) } else { (drawn_ms, self.election.rank) };
         let at_ms = turn.now_ms + delay_ms;
         self.election = Election { at_ms, rank, votes: 0, has_asked: false, ..self.election };
-        self.todo.failover = delay_ms == 0;
+        if delay_ms == 0 {
+            self.agenda.add(&[Chore::Elect]);
+        }
         self.note("election-planned", format!("in {delay_ms} ms, rank {rank}"));
         // The other replicas need this one's offset to find their own ranks.
         self.broadcast_pong(Audience::Shard, turn);
@@ -122,8 +124,7 @@ impl Cluster {
         debug_assert!(!self.election.has_asked, "a replica asks once in an election");
         self.current_epoch += 1;
         (self.election.epoch, self.election.has_asked) = (self.current_epoch, true);
-        self.todo.save_and_sync();
-        self.todo.update_state = true;
+        self.agenda.add(&[Chore::Review, Chore::SyncedSave]);
         self.note("election-started", format!("epoch {}", self.current_epoch));
         let mut request = self.compose(Body::FailoverAuthRequest, turn);
         request.force_ack = self.manual.is_under_way();
@@ -148,34 +149,12 @@ impl Cluster {
 
     /// A master claims its slots under a new epoch. No other node can win an election for that
     /// epoch or an older one.
-    pub(super) const fn hear_of_winner(&mut self, epoch: u64) {
+    pub(super) fn hear_of_winner(&mut self, epoch: u64) {
         let Election { at_ms, has_asked, epoch: own, .. } = self.election;
         if self.release.has(Feature::ElectsAgainSooner) && at_ms != 0 && has_asked && epoch >= own {
             self.forget_election();
-            self.todo.failover = true;
+            self.agenda.add(&[Chore::Elect]);
         }
-    }
-
-    /// Takes the master's slots and broadcasts the change. The caller has set the epoch.
-    ///
-    /// Source: `cluster.c`, `clusterFailoverReplaceYourMaster`.
-    pub(super) fn replace_master(&mut self, turn: Turn<'_>) {
-        let Some(old_master) = self.myself.master.filter(|_| self.is_replica()) else { return };
-        // The role changes before the slots move, so the shard's channels keep their subscribers.
-        self.become_master();
-        debug_assert!(self.myself.master.is_none(), "a promoted replica has no master");
-        let slots = self.take_all_slots(old_master);
-        self.give_slots(self.myself.name, &slots);
-        self.announce_promotion(turn);
-        self.reset_manual();
-        self.forget_election();
-    }
-
-    /// The new claim is on disk before another node hears of it.
-    fn announce_promotion(&mut self, turn: Turn<'_>) {
-        self.update_state(turn);
-        self.save(true);
-        self.broadcast_pong(Audience::All, turn);
     }
 
     /// Notes why it does not go on, once for each reason. Source: `cluster.c`,

@@ -5,7 +5,7 @@
 //! in one epoch, but not for the same slots: the first winner would see that its own claim is
 //! newer, and refuse its vote.
 
-use super::{Cluster, Turn};
+use super::{Chore, Cluster, Turn};
 use crate::model::Feature;
 use crate::model::cluster::{Body, BusMessage, NodeName};
 
@@ -45,7 +45,7 @@ impl Cluster {
         if let Some(master) = self.node_mut(master) {
             master.voted_ms = turn.now_ms;
         }
-        self.todo.save_and_sync();
+        self.agenda.add(&[Chore::SyncedSave]);
         let vote = self.compose(Body::FailoverAuthAck, turn);
         self.send(candidate, vote.into());
         let (to, epoch) = (self.shown(candidate), self.current_epoch);
@@ -90,7 +90,7 @@ impl Cluster {
         let is_voter = self.node(voter).is_some_and(|node| node.is_voter());
         if is_voter && vote.current_epoch >= self.election.epoch {
             self.election.votes += 1;
-            self.todo.failover = true;
+            self.agenda.add(&[Chore::Elect]);
         }
     }
 }

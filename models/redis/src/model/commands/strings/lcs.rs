@@ -52,12 +52,14 @@ pub(crate) fn lcs(data: &mut Data, arguments: &[Bytes]) -> Reply {
         let (one, other) = (one?, other?);
         let options = Options::parse(&arguments[3..])?;
         let table = Table::new(&one, &other)?;
+        let length = count(table.length(one.len(), other.len()));
         if options.length {
-            return Ok(count(table.length(one.len(), other.len())));
+            return Ok(length);
         }
-        let (common, matches) = table.walk_back(&one, &other);
+        let matches = table.pieces(&one, &other);
         if !options.indexes {
-            return Ok(Reply::Bulk(common.into()));
+            let common = matches.iter().rev().flat_map(|found| &one[found.one..][..found.length]);
+            return Ok(Reply::Bulk(common.copied().collect()));
         }
         let is_long = |found: &&Match| found.length as i64 >= options.match_min_bytes;
         let matches = matches.iter().filter(is_long);
@@ -65,7 +67,7 @@ pub(crate) fn lcs(data: &mut Data, arguments: &[Bytes]) -> Reply {
             Reply::Bulk(Bytes::from_static(b"matches")),
             Reply::Array(matches.map(|found| found.reply(options.match_lengths)).collect()),
             Reply::Bulk(Bytes::from_static(b"len")),
-            count(common.len()),
+            length,
         ]))
     })
 }
@@ -130,32 +132,23 @@ impl Table {
         self.lengths[one * self.row + other] as usize
     }
 
-    /// Returns the longest common subsequence and its pieces, the last piece first.
-    ///
-    /// The walk ends with a piece that begins at the first byte of either string.
-    fn walk_back(&self, one: &[u8], other: &[u8]) -> (Vec<u8>, Vec<Match>) {
-        let (mut i, mut j) = (one.len(), other.len());
-        let (mut common, mut matches) = (Vec::new(), Vec::new());
-        let mut current: Option<Match> = None;
-        while i > 0 && j > 0 {
-            if one[i - 1] == other[j - 1] {
-                (i, j) = (i - 1, j - 1);
-                common.push(one[i]);
-                let length = current.map_or(0, |found| found.length) + 1;
-                current = Some(Match { one: i, other: j, length });
-                if i == 0 || j == 0 {
-                    matches.extend(current.take());
-                }
-            } else {
-                matches.extend(current.take());
-                if self.length(i - 1, j) > self.length(i, j - 1) {
-                    i -= 1;
-                } else {
-                    j -= 1;
-                }
+    /// The pieces of the longest common subsequence, the last one first.
+    fn pieces(&self, one: &[u8], other: &[u8]) -> Vec<Match> {
+        let before = |piece: &Match| self.last_piece(&one[..piece.one], &other[..piece.other]);
+        std::iter::successors(self.last_piece(one, other), before).collect()
+    }
+
+    /// Shortens two prefixes without loss until they end alike, and returns their common end. If
+    /// either could be shortened, it is `other`. Source: `t_string.c`, `lcsCommand`.
+    fn last_piece(&self, mut one: &[u8], mut other: &[u8]) -> Option<Match> {
+        let best = self.length(one.len(), other.len());
+        while one.last()? != other.last()? {
+            match self.length(one.len(), other.len() - 1) == best {
+                true => other = &other[..other.len() - 1],
+                false => one = &one[..one.len() - 1],
             }
         }
-        common.reverse();
-        (common, matches)
+        let length = one.iter().rev().zip(other.iter().rev()).take_while(|(a, b)| a == b).count();
+        Some(Match { one: one.len() - length, other: other.len() - length, length })
     }
 }
