@@ -68,7 +68,7 @@ fn lone_sentinel(replicas: u16, peers: u16) -> Sentinel {
         let mut instance = Instance::new(NodeId(node), role, NOW_MS);
         instance.info_ms = NOW_MS;
         instance.link.is_disconnected = false;
-        instance.link.unanswered_since_ms = 0;
+        instance.link.pulse.record_reply(&Reply::status("PONG"), NOW_MS);
         instance
     };
     let mut sentinel = Sentinel::new(boot(NodeId(11)), settings());
