@@ -35,7 +35,7 @@ fn the_faults_that_a_seed_does_not_need_are_marked() {
         "redis pauses for 1 s. (not needed)",
         "by 3600 s. (not needed)",
         "write stock=0 → taken (sent at 0.006s)",
-        "1 of 3 is enough: this seed fails in the same way with the delay alone.",
+        "1 of 3 is enough: this seed fails in the same way with the delay of 0.006s alone.",
     ];
     says(&of_corpus("single-redis"), 246, &parts);
 }
@@ -44,6 +44,21 @@ fn the_faults_that_a_seed_does_not_need_are_marked() {
 fn of_two_faults_that_stand_in_for_each_other_one_is_needed() {
     let sale = of_corpus("paused-holder").but(|s| s.faults.push(s.faults[0].clone()));
     says(&sale, sale.seed, &["1 of 2 is enough"]);
+}
+
+#[test]
+fn a_fault_that_only_coincides_with_the_expiry_is_not_its_cause() {
+    let second = Duration::from_secs(1);
+    let pause = Fault::pause(Who::Holder).after(second * 39 / 10).lasting(second / 2);
+    let sale = Scenario::redis()
+        .but(|s| s.shop.lock_use.hold = Some((second * 43 / 10, second * 43 / 10)));
+    let parts = ["s after the grant.", "fails in the same way without its fault"];
+    says(&sale.with_faults([pause]), 0, &parts);
+}
+
+#[test]
+fn a_step_has_the_request_that_has_caused_it() {
+    says(&of_corpus("ephemeral-node"), 15035, &["does not know it. delete /locks/stock →"]);
 }
 
 #[test]

@@ -8,7 +8,7 @@ use fencepost::prelude::*;
 use fencepost::scenario::Outcome;
 use fencepost::world::SimTime;
 use fencepost::world::history::{Event, History, RecordId};
-use fencepost_stories::systems;
+use fencepost_stories::{seeds, systems};
 use rayon::prelude::*;
 
 struct Story<'a> {

@@ -13,6 +13,7 @@ use super::{DemoArguments, Ending, Failed};
 use crate::gallery::{self, GalleryError, Told};
 use crate::lessons::{self, CHAPTERS, Lesson, class};
 use crate::report::html::drawing::short_headline;
+use crate::world::history::RecordId;
 use crate::writing::paint::{Painter, Styled as _};
 
 pub fn main(arguments: &DemoArguments) -> Result<Ending, Failed> {
@@ -112,6 +113,7 @@ fn write_lesson(
         writeln!(out)?;
         write_paragraph(out, "", token)?;
     }
+    let mut shown = Vec::new();
     for (number, run @ Told { step, scenario, outcome, .. }) in told.iter().enumerate() {
         if number > 0 {
             wait_for_enter(out)?;
@@ -125,7 +127,7 @@ fn write_lesson(
             writeln!(out)?;
         } else {
             let mut text = String::new();
-            write_steps(&mut Painter { out: &mut text, colour, width }, run)
+            write_steps(&mut Painter { out: &mut text, colour, width }, run, &mut shown)
                 .map_err(io::Error::other)?;
             out.write_all(text.as_bytes())?;
         }
@@ -166,11 +168,15 @@ fn wait_for_enter(out: &mut Out<'_>) -> io::Result<()> {
 }
 
 /// Writes the steps that the lab has for this run, with their commands, and its headline.
-fn write_steps(painter: &mut Painter<'_, String>, run: &Told) -> fmt::Result {
+fn write_steps(
+    painter: &mut Painter<'_, String>,
+    run: &Told,
+    shown: &mut Vec<(RecordId, String)>,
+) -> fmt::Result {
     let Told { scenario, outcome, .. } = run;
     let level = crate::hunt::level_of(scenario, outcome);
     let story = Story::to_next_sale(outcome, scenario.fencing());
-    Explanation::of_story(scenario, outcome, story).write(painter)?;
+    Explanation::of_story(scenario, outcome, story).write_steps(painter, shown)?;
     let result = format!("{level}: {}", short_headline(scenario, outcome));
     painter.paragraph("result    ", level.style().bold(), &result)
 }

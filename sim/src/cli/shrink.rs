@@ -33,7 +33,8 @@ pub fn main(arguments: &ShrinkArguments) -> Result<Ending, Failed> {
     }
     eprintln!("{}", summary(&shrunk));
     eprintln!("cause: {}", shrunk.mechanism);
-    eprint!("\n{}", crate::claim::explained(&shrunk.scenario, &shrunk.outcome, Some(shrunk.kind)));
+    let steps = crate::claim::explained(&shrunk.scenario, &shrunk.outcome, Some(shrunk.kind));
+    eprintln!("\n{}", steps.trim_end());
     if let Some(path) = &arguments.out {
         eprintln!("replay: {}", output::replay(path));
     }

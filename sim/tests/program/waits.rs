@@ -27,7 +27,7 @@ fn a_long_wait_and_a_short_one_look_different() {
         (&long["longest_client"], &long["longest_granted"]),
         (&"buyer-2".into(), &true.into())
     );
-    let text = fencepost(&["run", path(&sale("plain", "100s", ""))]);
+    let text = fencepost(&["run", path(&sale("plain", "100s", "")), "--full"]);
     assert!(stdout(&text).contains("\nwaits     median "), "{}", stdout(&text));
 }
 

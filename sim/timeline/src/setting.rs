@@ -27,6 +27,27 @@ pub fn setting(scenario: &Scenario, seed: u64) -> String {
     )
 }
 
+/// Lists the keys of the lock and of its servers that differ from their defaults: `with call = "try-lock"`.
+pub fn changed_keys(scenario: &Scenario) -> Option<String> {
+    let mut usual = scenario.clone();
+    usual.lock = Recipe::list().iter().find(|it| it.as_str() == scenario.lock.as_str())?.clone();
+    let backend = scenario.backend.as_ref().map(Backend::as_str);
+    usual.backend = Backend::list().iter().find(|it| Some(it.as_str()) == backend).cloned();
+    let (own, usual) = (scenario.to_toml(), usual.to_toml());
+    // The line above has the lease that counts.
+    let lease = scenario
+        .lock
+        .lease()
+        .map(|it| format!("{} = \"{}\"", scenario.lock.lease_key(), fencepost_faults::show(it)));
+    let is_news = |line: &&str| {
+        line.contains(" = ")
+            && Some(*line) != lease.as_deref()
+            && usual.lines().all(|it| it != *line)
+    };
+    let keys = Vec::from_iter(own.lines().filter(is_news));
+    (!keys.is_empty()).then(|| format!("with {}", keys.join(", ")))
+}
+
 /// Describes the unusual settings of the shop and its buyers, and the other nodes.
 fn habits(scenario: &Scenario) -> String {
     let Shop { order_id, buyer: BuyerSettings { retries, lease_check, orders, .. }, .. } =

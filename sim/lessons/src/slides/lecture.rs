@@ -155,11 +155,11 @@ const REDIS: &[Scene] = &[
     ),
     Run(
         "a plain DEL",
-        "plain-del",
+        "plain-del --set shop.buyers=2",
         &[
             SkipTo("buyer-2 gets the lock"),
             Say(
-                "With PX, the lock is a lease of 10 s. Here, buyer-1 has paused for longer, just before its release.",
+                "With PX, the lock is a lease of 10 s. Here, buyer-1 pauses for longer, just before its release.",
             ),
             Through("buyer-2 gets the lock"),
             SkipTo("buyer-1 wakes up"),
@@ -171,7 +171,7 @@ const REDIS: &[Scene] = &[
     ),
     Run(
         "a script compares",
-        "plain-del-cure",
+        "plain-del-cure --set shop.buyers=2",
         &[
             SkipTo("no longer its own"),
             Say(
@@ -184,7 +184,10 @@ const REDIS: &[Scene] = &[
         "no token",
         PAUSED,
         &[
-            Say("Now the lock has all its parts, and the shop has one piece left."),
+            SkipTo("buyer-1 reads"),
+            Say(
+                "Now the lock has all its parts. buyer-1 holds it, and the shop has one piece left.",
+            ),
             Through("pauses for 15 s"),
             Ask(
                 "A garbage collection can cause such a pause. What happens to the lock?",
@@ -268,8 +271,8 @@ const SENTINEL: &[Scene] = &[
         FAILOVER,
         &[
             (
-                "Ask a Sentinel for the master, and again after each lost connection:",
-                "SENTINEL get-master-addr-by-name mymaster",
+                "Ask a Sentinel for the master's address, and again after each lost connection:",
+                "SENTINEL MASTERS",
             ),
             (
                 "Take the lock there, and release it with the same script as before:",
@@ -386,7 +389,7 @@ const REDLOCK: &[Scene] = &[
         &[
             Through("has forgotten"),
             Say(
-                "A clean restart saves the keys. But redis-3 has crashed, and its last snapshot lacks the lock.",
+                "A clean restart saves the keys. But redis-3 has crashed, and had not saved the lock.",
             ),
             Ask(
                 "buyer-1 is still at work. Can buyer-2 get a majority too?",

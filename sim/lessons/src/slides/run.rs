@@ -34,6 +34,6 @@ impl Run {
     }
 
     pub fn picture(&self, story: Story<'_>, shape: Shape) -> Picture {
-        Picture::shaped(&self.outcome, self.scenario.fencing(), story, shape)
+        Picture::of_story(&self.outcome, self.scenario.fencing(), story, shape)
     }
 }

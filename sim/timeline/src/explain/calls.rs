@@ -23,7 +23,12 @@ impl<'r> Call<'r> {
     }
 
     pub fn place(&self) -> RecordId {
-        self.0.iter().filter_map(|it| it.arrived).min().unwrap_or(self.first().sent)
+        self.0
+            .iter()
+            .filter(|it| it.arrived.is_some())
+            .map(|it| it.place())
+            .min()
+            .unwrap_or(self.first().sent)
     }
 
     pub fn has_changed(&self) -> bool {
@@ -65,6 +70,7 @@ impl<'r> Run<'r> {
             it.received.is_none() && it.closed.is_none() && !(it.is_push() && it.arrived.is_some());
         let is_just_sent = is_open && self.until < self.at(it.sent) + LATE;
         let is_hit = it.is_hit(self.history);
+        let is_store = !self.roles.servers.contains(&it.server);
         // In a stall, a client can be stuck in its routine.
         let is_of_stall = self
             .stall
@@ -72,10 +78,13 @@ impl<'r> Run<'r> {
             .is_some_and(|stall| stall.since < it.sent && it.request.meaning == Meaning::Routine);
         let is_worth = match it.is_ping() {
             true => is_of_stall && is_hit,
-            false => !it.is_routine() || is_of_stall || is_hit && it.message.is_some(),
+            false => {
+                !it.is_routine() || is_of_stall || is_hit && (it.message.is_some() || is_store)
+            }
         };
         // The call to the other servers names this one.
-        let is_named = self.is_majority && self.stall.is_none() && it.message.is_none();
+        let is_named =
+            self.is_majority && self.stall.is_none() && it.message.is_none() && !is_store;
         is_worth && !is_just_sent && !is_named
     }
 
@@ -166,7 +175,10 @@ impl<'r> Run<'r> {
         let mut remarks = Vec::new();
         match it.arrived {
             Some(at) if is_late(self.history, it.sent, at) => {
-                remarks.push(format!("sent at {}", self.at(it.sent)))
+                remarks.push(match it.place() == at {
+                    true => format!("sent at {}", self.at(it.sent)),
+                    false => format!("delivered only at {}", self.at(at)),
+                })
             }
             None if it.message.is_some() => remarks.push("not delivered".to_owned()),
             _ => {}

@@ -5,8 +5,11 @@ use fencepost_models::note::Note;
 
 use super::Run;
 use super::facts::Loss;
+use super::rows::Row;
+use crate::judge::Hold;
 use crate::story::focus::Turn;
 use crate::story::steps::Tone;
+use crate::words::count;
 use crate::world::history::RecordId;
 
 impl<'r> Run<'r> {
@@ -59,7 +62,7 @@ impl<'r> Run<'r> {
                 losses.iter().find(|it| {
                     it.owner == turn.client
                         && it.remover.is_none()
-                        && (turn.asked..turn.until).contains(&it.record)
+                        && (turn.asked..turn.until).contains(&it.granted)
                 })
             });
         let mut all = Vec::from_iter(chain.into_iter().rev().take(2));
@@ -72,9 +75,40 @@ impl<'r> Run<'r> {
 
     /// Returns the record that sent the request behind a change. In an ensemble, the cause of the change is a vote.
     pub fn request_behind(&self, client: NodeId, change: RecordId) -> Option<RecordId> {
-        let mut own =
-            self.exchanges.all.iter().filter(|it| it.client == client && it.has_changed());
-        own.rfind(|it| it.place() < change && it.reply.as_ref().is_none_or(|it| change < it.1))
-            .map(|it| it.sent)
+        let own = self.exchanges.all.iter().filter(|it| it.client == client && it.has_changed());
+        let open = own
+            .filter(|it| it.place() < change && it.reply.as_ref().is_none_or(|it| change < it.1));
+        open.max_by_key(|it| it.place()).map(|it| it.sent)
+    }
+
+    /// Counts the holds between the grants of the story that have no step.
+    pub fn turns_between(&self) -> Option<Row> {
+        let first = self
+            .focus
+            .turns
+            .iter()
+            .filter_map(|it| it.began)
+            .min()
+            .filter(|_| self.stall.is_none())?;
+        let between = first..self.steps.iter().rfind(|it| it.actor.is_some())?.record;
+        let is_told = |it: &Hold| {
+            self.is_in_turn(it.node, it.begin)
+                || self.steps.iter().any(|step| step.record == it.begin)
+        };
+        let others = Vec::from_iter(
+            self.holds
+                .iter()
+                .filter(|it| between.contains(&it.begin) && !it.reentered && !is_told(it)),
+        );
+        let (first, turns) = (
+            others.first()?,
+            count(others.len() as u64, "turn with the lock is", "turns with the lock are"),
+        );
+        let text = format!(
+            "… {turns} left out, from that of {} at {} on.",
+            self.name(first.node),
+            first.from
+        );
+        Some(Row { tone: Some(Tone::Plain), ..Row::below(first.begin, text) })
     }
 }

@@ -36,7 +36,9 @@ pub struct Exchange<'r> {
 impl Exchange<'_> {
     /// Returns the record at which a report shows it.
     pub fn place(&self) -> RecordId {
-        self.arrived.unwrap_or(self.sent)
+        // A request that its client has given up matters at its arrival only if it changes something.
+        let matters = |at: &RecordId| self.closed.is_none_or(|it| *at < it.0) || self.has_changed();
+        self.arrived.filter(matters).unwrap_or(self.sent)
     }
 
     fn is_answered(&self, meaning: Meaning) -> bool {

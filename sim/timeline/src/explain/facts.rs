@@ -6,11 +6,11 @@ use fencepost_models::machine::NodeId;
 use fencepost_models::note::{Name, Note};
 
 use super::records_until;
-use crate::describe::{self, Glyph};
+use crate::describe::{self, View as _};
 use crate::owners::End;
 use crate::story::machines::{Machines, Rank};
 use crate::world::SimTime;
-use crate::world::history::{Event, RecordId};
+use crate::world::history::{Event, FaultId, RecordId};
 
 /// A server has lost the grant of a client.
 pub struct Loss {
@@ -23,9 +23,10 @@ pub struct Loss {
     /// The lease that the server had set last.
     pub lease: Option<Duration>,
     pub remover: Option<NodeId>,
-    /// Whether the owner was paused or down at that time.
-    pub failure: Option<Glyph>,
-    pub is_partitioned: bool,
+    /// The other client whose request has caused the loss.
+    pub rival: Option<NodeId>,
+    /// The faults that had stopped the owner, or kept it from the server, at that time.
+    pub faults: Vec<FaultId>,
 }
 
 /// A grant that a server has at the end.
@@ -98,8 +99,8 @@ impl Facts {
                         .owners
                         .remover(record, lost)
                         .and_then(|it| state.owners.client(it)),
-                    failure: state.failure(owner),
-                    is_partitioned: state.is_cut(owner, server),
+                    rival: state.asker(record).filter(|it| *it != owner),
+                    faults: state.faults_between(owner, server),
                 });
             }
         }

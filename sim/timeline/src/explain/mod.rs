@@ -43,7 +43,7 @@ use crate::story::machines::Machines;
 use crate::story::steps::{Need, Step, Tone};
 use crate::words::{count, spaced};
 use crate::world::SimTime;
-use crate::world::history::{History, Record, RecordId};
+use crate::world::history::{FaultId, History, Record, RecordId};
 use crate::world::replay::Replay;
 
 pub struct Explanation {
@@ -74,6 +74,8 @@ struct Run<'r> {
     replay: &'r Replay,
     exchanges: &'r Exchanges<'r>,
     stall: Option<Stall>,
+    /// The faults without which the seed fails in the same way.
+    needless: &'r [FaultId],
 }
 
 impl Explanation {
@@ -97,7 +99,8 @@ impl Explanation {
         story.steps.retain(|it| {
             it.need <= Need::Cause || !it.rests_on.iter().any(|it| begins.contains(it))
         });
-        let mut it = Self::of_story(scenario, outcome, story);
+        let mut it =
+            Self::without(needless.as_deref().unwrap_or_default(), scenario, outcome, story);
         for row in it.rows.iter_mut().filter(|it| is_needless(it.fault)) {
             row.tone = Some(Tone::Plain);
             row.text += " (not needed)";
@@ -119,6 +122,15 @@ impl Explanation {
 
     /// Explains a story with one replay, and no other run.
     pub fn of_story(scenario: &Scenario, outcome: &Outcome, story: Story<'_>) -> Self {
+        Self::without(&[], scenario, outcome, story)
+    }
+
+    fn without(
+        needless: &[FaultId],
+        scenario: &Scenario,
+        outcome: &Outcome,
+        story: Story<'_>,
+    ) -> Self {
         let Story { focus, steps, other_faults } = story;
         let mut steps = Vec::from_iter(other_faults.into_iter().chain(steps).enumerate());
         steps.order_by_key(|it| (it.1.record, it.0));
@@ -153,6 +165,7 @@ impl Explanation {
             replay,
             exchanges: &Exchanges::of(history, until, &replay.details),
             stall: None,
+            needless,
         };
         run.find_stall();
         run.add_other_holders();

@@ -8,9 +8,10 @@ use super::{Explanation, Row};
 use crate::judge::Level;
 use crate::paint::{PAGE_WIDTH, Painter, Styled as _, label};
 use crate::scenario::{Outcome, Scenario};
-use crate::setting::setting;
+use crate::setting::{changed_keys, setting};
 use crate::story::steps::Tone;
 use crate::text::closing;
+use crate::world::history::RecordId;
 
 /// Returns what `fencepost run` prints: the steps of a run with their requests and replies, the cause and the verdict.
 ///
@@ -29,6 +30,9 @@ pub fn write(
     painter.width = painter.width.max(crate::text::LEAST_WIDTH);
     painter.paragraph("", Style::new().bold(), &scenario.title)?;
     painter.paragraph("", Style::new().dimmed(), &setting(scenario, outcome.run.seed))?;
+    if let Some(keys) = changed_keys(scenario) {
+        painter.paragraph("", Style::new().dimmed(), &keys)?;
+    }
     painter.end_line()?;
     let explanation = Explanation::of(scenario, outcome);
     explanation.write(painter)?;
@@ -64,6 +68,26 @@ impl Explanation {
         self.further
             .iter()
             .try_for_each(|(name, text)| painter.paragraph(&label(name), Style::new(), text))
+    }
+
+    /// Writes only the steps, without the requests that an earlier run of the same lesson has shown.
+    pub fn write_steps(
+        &self,
+        painter: &mut Painter<'_, String>,
+        shown: &mut Vec<(RecordId, String)>,
+    ) -> fmt::Result {
+        for row in &self.rows {
+            let line = (row.record, row.text.clone());
+            if row.at.is_some()
+                || row.tone.is_some()
+                || self.level == Level::GetsStuck
+                || !shown.contains(&line)
+            {
+                self.write_row(painter, row)?;
+            }
+            shown.push(line);
+        }
+        painter.end_line()
     }
 
     fn write_row(&self, painter: &mut Painter<'_, String>, row: &Row) -> fmt::Result {

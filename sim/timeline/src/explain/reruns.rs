@@ -3,17 +3,18 @@
 use std::time::Duration;
 
 use fencepost_models::shop::Fencing;
+use fencepost_scenario::story::Mechanism;
 
 use crate::judge::{Violation, ViolationKind};
 use crate::scenario::{Outcome, Scenario, TokenFrom};
-use crate::words::{count, list};
+use crate::words::count;
 use crate::world::history::FaultId;
 use crate::world::logging;
 
 /// The further runs of one report have at most this many events together, which take some seconds.
 pub const MOST_EVENTS: u64 = 3_000_000;
 
-/// A violation of the same clients within this time is the same failure.
+/// A violation of the same clients within this time is the same failure, if the first holder loses its lock in the same way.
 const SAME_TIME: Duration = Duration::from_secs(1);
 
 pub struct Reruns<'r> {
@@ -83,9 +84,13 @@ impl Reruns<'_> {
         let has_struck =
             |it: &usize| faults[*it].fired && faults[*it].began_at.is_some_and(|it| it <= until);
         let struck = Vec::from_iter((0..faults.len()).filter(has_struck));
-        if struck.len() < 2 {
-            return None;
-        }
+        let scenario = self.scenario;
+        let ending = |it: &Outcome| Mechanism::of(scenario, it, violation.kind).map(|it| it.ending);
+        let as_it_is = ending(self.outcome);
+        // These show at once, so the rest of the run is not needed.
+        let shows_at_once =
+            matches!(violation.kind, ViolationKind::TwoHolders | ViolationKind::Oversell);
+        let enough = if shows_at_once { violation.at.elapsed() + SAME_TIME } else { Duration::MAX };
         let is_same = |it: &Violation| {
             (it.kind, &it.nodes) == (violation.kind, &violation.nodes)
                 && (it.kind.row().is_late
@@ -99,9 +104,11 @@ impl Reruns<'_> {
             let kept =
                 plan.iter().enumerate().filter(|it| it.0 != place && !needless.contains(&it.0));
             without.faults = kept.map(|it| it.1.clone()).collect();
-            without.duration = without.duration.max(self.outcome.run.simulated);
+            without.duration = enough.min(self.outcome.run.simulated);
             match self.run(without) {
-                Ok(it) if it.verdict.violations.iter().any(is_same) => needless.push(place),
+                Ok(it) if it.verdict.violations.iter().any(is_same) && ending(&it) == as_it_is => {
+                    needless.push(place)
+                }
                 Ok(_) => {}
                 Err(reason) => {
                     let (rest, all) = (struck.len() - tried, struck.len());
@@ -115,8 +122,12 @@ impl Reruns<'_> {
             }
         }
         let needed = struck.iter().filter(|it| !needless.contains(it));
-        let needed = Vec::from_iter(needed.map(|it| faults[*it].fault.kind().to_string()));
+        let needed = Vec::from_iter(needed.map(|it| {
+            format!("{} of {}", faults[*it].fault.kind(), faults[*it].began_at.unwrap_or_default())
+        }));
         let text = match (needed.len(), struck.len()) {
+            (0, 0) | (1, 1) => return None,
+            (0, 1) => "This seed fails in the same way without its fault.".to_owned(),
             (0, all) => format!("This seed fails in the same way without its {all} faults."),
             (2, 2) => {
                 "This seed needs both: without either, it does not fail in this way.".to_owned()
@@ -128,7 +139,7 @@ impl Reruns<'_> {
                 let are = if some == 1 { "is" } else { "are" };
                 format!(
                     "{some} of {all} {are} enough: this seed fails in the same way with the {} alone.",
-                    list(&needed)
+                    needed.join(" and the ")
                 )
             }
         };

@@ -94,6 +94,7 @@ impl Run<'_> {
         rows.extend(self.between_steps(&free));
         rows.extend(self.cycle(&cycle));
         rows.extend(self.of_stall());
+        rows.extend(self.turns_between());
         rows.extend(self.earlier_losses().into_iter().filter_map(|it| {
             let row = Row::below(it.record, self.how_lost(it, false)? + ".");
             Some(Row { at: Some(self.at(it.record)), tone: Some(Tone::Plain), ..row })
@@ -212,9 +213,9 @@ impl Run<'_> {
         };
         let is_plain = |it: &NodeId| {
             names(*it)
-                || self.roles.servers.len() == 1
-                || !self.roles.servers.contains(it)
-                || self.facts.has_leader && step.is_some()
+                || self.roles.servers == [*it]
+                || !self.roles.servers.contains(it) && step.is_some()
+                || self.facts.noun == "znode" && step.is_some()
         };
         let client = self.name(fold.node);
         let start = match fold.servers.iter().all(is_plain) {

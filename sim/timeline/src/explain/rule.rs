@@ -43,7 +43,8 @@ impl<'r> Run<'r> {
             if !self.roles.servers.contains(&first.server) {
                 // The steps tell the work at the store. They lack only what was late.
                 let end = first.received.or(first.closed.map(|it| it.0)).max(first.arrived);
-                if step.is_some()
+                if (step.is_some()
+                    || self.is_in_turn(first.client, first.sent) && call.place() < self.focus.end)
                     && is_hit
                     && end.is_some_and(|it| is_late(self.history, first.sent, it))
                 {

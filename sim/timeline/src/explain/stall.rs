@@ -179,8 +179,8 @@ impl Run<'_> {
             }
         }
         groups.retain(|it| !it.1.is_empty());
-        if groups.is_empty() {
-            return vec!["no running server has an owner of the lock".to_owned()];
+        if groups.is_empty() && !self.replay.contents.is_empty() {
+            return vec!["no master or leader has the lock".to_owned()];
         }
         let line = |(servers, items): &(Vec<NodeId>, Vec<String>)| {
             let (shown, rest) = items.split_at(items.len().min(MOST_ITEMS));

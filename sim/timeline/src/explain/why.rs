@@ -1,6 +1,9 @@
 //! The closing argument: how the first holder lost the lock, and which read its rival made stale. Each sentence
 //! states what the history has. Where that is no cause, there is no sentence.
 
+use std::cmp::Ordering;
+
+use fencepost_faults::FaultClass;
 use fencepost_models::lean::Order as _;
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::Note;
@@ -8,10 +11,9 @@ use fencepost_scenario::story::{Ending, ending};
 
 use super::facts::{Kept, Loss};
 use super::{Run, is_late, rounded};
-use crate::describe::Glyph;
 use crate::judge::{Hold, HoldEnd, ViolationKind};
 use crate::owners::End;
-use crate::story::focus::sender;
+use crate::story::focus::{Turn, sender};
 use crate::story::steps::Tone;
 use crate::words::{capitalised, spaced};
 use crate::world::history::{Event, RecordId};
@@ -21,6 +23,9 @@ impl<'r> Run<'r> {
     pub fn cause(&self) -> Option<String> {
         if self.stall.is_some() {
             return self.kept().map(|it| self.why_kept(it));
+        }
+        if let Some(cause) = self.without_lock() {
+            return Some(cause);
         }
         let mut both = Vec::from_iter(
             self.holds
@@ -35,7 +40,8 @@ impl<'r> Run<'r> {
         {
             return self.survival(first, second);
         }
-        self.early_release(first, second).or_else(|| self.lost_lock(first, second))
+        let tokens = || Some(capitalised(&self.tokens(first, second)?) + ".");
+        self.early_release(first, second).or_else(|| self.lost_lock(first, second)).or_else(tokens)
     }
 
     /// Returns the sentence about the data, or else the words of the judge.
@@ -45,7 +51,14 @@ impl<'r> Run<'r> {
             && matches!(violation.kind, ViolationKind::TwoHolders | ViolationKind::StuckLock);
         let lost_update =
             (violation.kind == ViolationKind::Oversell).then(|| self.lost_update()).flatten();
-        lost_update.or_else(|| (!is_said).then(|| capitalised(&violation.detail) + "."))
+        // Out of its place, the end of that text would read as the order of the two writes.
+        let short = violation
+            .detail
+            .rsplit_once(": ")
+            .filter(|_| violation.kind == ViolationKind::TornRead);
+        lost_update.or_else(|| {
+            (!is_said).then(|| capitalised(short.map_or(&violation.detail, |it| it.0)) + ".")
+        })
     }
 
     fn lost_update(&self) -> Option<String> {
@@ -69,10 +82,11 @@ impl<'r> Run<'r> {
                 first.at
             ));
         }
-        let read = between()
-            .find(|it| it.1.node == client && matches!(it.2, Note::StockSeen { .. }))?
-            .1
-            .at;
+        // The step of the read has the time of its reply, which can come after the rival's write.
+        let seen =
+            between().find(|it| it.1.node == client && matches!(it.2, Note::StockSeen { .. }))?.0;
+        let is_in_order = between().find(|it| order(it.2).is_some())?.0 > seen;
+        let read = self.at(if is_in_order { seen } else { served });
         let rival = self.name(between().find_map(|it| order(it.2))?.0);
         Some(format!(
             "The write of {name} at {at} rests on its read at {read}, and {rival} wrote in between."
@@ -93,15 +107,17 @@ impl<'r> Run<'r> {
         own.rfind(|it| it.record < second.begin.max(first.begin) && !is_release(it))
     }
 
-    /// The holder has done nothing wrong with the lock, but its write was still on its way.
+    /// The first holder has kept the lock until its release, but its write comes later.
     fn early_release(&self, first: &Hold, second: &Hold) -> Option<String> {
         let turn = self.focus.turns.iter().find(|it| it.began == Some(first.begin))?;
         let (_, sent) = sender(self.history, turn.ordered.filter(|it| second.begin < *it)?)?;
-        let is_released =
-            first.ended_by == HoldEnd::Released && sent < first.end && first.end < second.begin;
+        let is_released = first.ended_by == HoldEnd::Released && first.end < second.begin;
         (is_released && self.loss(first, second).is_none()).then(|| {
             let (name, sent) = (first.holder_name(self.history), self.at(sent));
-            format!("{name} released the lock at {}, while its request of {sent} was still on its way to the store.", first.until)
+            format!(
+                "{name} released the lock at {}, before the store had its request of {sent}.",
+                first.until
+            )
         })
     }
 
@@ -138,13 +154,45 @@ impl<'r> Run<'r> {
             (Ending::NeverThere | Ending::NotEnded, _) if !self.facts.has_leader => return None,
             (_, loss) => self.how_lost(loss?, ending == Ending::ExpiredEarly)?,
         };
-        let tokens = first.token.filter(|_| first.token == second.token);
-        let tokens =
-            tokens.map(|it| format!(", and both holders got token {it}")).unwrap_or_default();
+        let tokens = self.tokens(first, second).map(|it| format!(", and {it}")).unwrap_or_default();
         let shared = self
             .only_shared_server(first, second)
-            .map(|it| format!(", so {} is in both majorities", self.name(it)));
+            .map(|it| format!(", and {} is in both majorities", self.name(it)));
         Some(format!("{cause}{}{tokens}.", shared.unwrap_or_default()))
+    }
+
+    fn tokens(&self, first: &Hold, second: &Hold) -> Option<String> {
+        let (earlier, later) = first.token.zip(second.token)?;
+        self.outcome.verdict.first(ViolationKind::TokenRegression)?;
+        match later.cmp(&earlier) {
+            Ordering::Less => {
+                Some(format!("the later holder got the lower token: {later} after {earlier}"))
+            }
+            Ordering::Equal => Some(format!("both holders got token {later}")),
+            Ordering::Greater => None,
+        }
+    }
+
+    /// A client of the story has read the stock without a grant, although its rival had one.
+    fn without_lock(&self) -> Option<String> {
+        let has_none = |turn: &&Turn| {
+            turn.began.is_some_and(|at| {
+                self.holds
+                    .iter()
+                    .all(|it| it.node != turn.client || !(it.begin..it.end).contains(&at))
+            })
+        };
+        let turn = self
+            .focus
+            .turns
+            .iter()
+            .find(has_none)
+            .filter(|_| !self.holds.is_empty() && self.focus.violation.is_some())?;
+        Some(format!(
+            "{} worked without the lock at {}.",
+            self.name(turn.client),
+            self.at(turn.began?)
+        ))
     }
 
     /// Returns the one independent server that has granted both holds.
@@ -190,12 +238,26 @@ impl<'r> Run<'r> {
         } else {
             "the grant"
         };
-        let when = match loss.failure {
-            Some(Glyph::Paused) => Some("during its pause".to_owned()),
-            Some(_) => Some("after its crash".to_owned()),
-            None => loss.is_partitioned.then(|| format!("while a partition kept it from {server}")),
-        };
+        // A fault that only coincides with the loss is no cause.
+        let faults = loss.faults.iter().filter(|it| !self.needless.contains(it));
+        let fault = faults
+            .map(|it| &self.outcome.run.faults[it.0 as usize])
+            .filter(|it| it.fired)
+            .min_by_key(|it| it.began_at);
+        let when = fault.map(|it| match it.fault.kind().class() {
+            FaultClass::Stops => "during its pause".to_owned(),
+            FaultClass::CutsLinks => format!("while a partition kept it from {server}"),
+            _ => "after its crash".to_owned(),
+        });
         Some(match loss.end {
+            // A database ends no lease by itself.
+            End::Expired if noun == "lock" && loss.rival.is_some() => {
+                let (rival, when) =
+                    (self.name(loss.rival?), when.map(|it| format!(", {it}")).unwrap_or_default());
+                format!(
+                    "A request of {rival} treated the lease of {name} as over {age} after {since}{when}"
+                )
+            }
             End::Expired
                 if is_early
                     && loss.lease.is_some_and(|it| {
@@ -213,7 +275,11 @@ impl<'r> Run<'r> {
                 let (ended, lock) =
                     if noun == "znode" { ("expired", "ephemeral znode") } else { ("ended", noun) };
                 let when = when.unwrap_or(format!("at {}", self.at(loss.record)));
-                format!("The session of {name} {ended} {when}, and its {lock} went with it")
+                let reason = match self.history.note_of(self.history.record(loss.record)?)? {
+                    Note::SessionEnded { reason, .. } => format!(" ({reason})"),
+                    _ => String::new(),
+                };
+                format!("The session of {name} {ended} {when}{reason}, and its {lock} went with it")
             }
             End::Evicted => format!("{server} evicted the {noun} of {name} to free memory"),
             End::Removed { .. } if loss.remover == Some(loss.owner) => {
@@ -285,7 +351,7 @@ impl<'r> Run<'r> {
         let fate = match hold.map(|it| (it.ended_by, it.until)) {
             Some((_, until)) if until >= self.until => "still holds it".to_owned(),
             Some((HoldEnd::Died, at)) => format!("died with it at {at}"),
-            Some((HoldEnd::Released, at)) => format!("gave it back at {at}"),
+            Some((HoldEnd::Released, at)) => format!("called its release at {at}"),
             Some((_, at)) => format!("stopped using it at {at}"),
             None => death(kept.granted)
                 .map_or("never began to use it".to_owned(), |it| format!("died at {}", it.1.at)),

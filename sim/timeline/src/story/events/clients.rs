@@ -119,6 +119,7 @@ impl Teller<'_, '_> {
                     return;
                 }
                 let (need, when) = match is_early {
+                    true if self.is_commit(turn) => (Need::Cause, " with the commit of its order"),
                     true => (Need::Cause, " before the store has its order"),
                     false if is_handover => (Need::Cause, ""),
                     false => (Need::Aside, ""),
@@ -140,6 +141,14 @@ impl Teller<'_, '_> {
             }
             _ => {}
         }
+    }
+
+    /// Whether the request that the store takes as the order of a turn also frees its lock.
+    fn is_commit(&self, turn: &Turn) -> bool {
+        let history = self.machines.state.history();
+        let cause = turn.ordered.and_then(|it| history.record(it)?.cause);
+        cause.is_some()
+            && history.notes().any(|it| it.1.cause == cause && matches!(it.2, Note::Freed { .. }))
     }
 
     /// Returns the only server to which the client sends its release now, and why that server cannot get it.
@@ -207,6 +216,16 @@ impl Teller<'_, '_> {
             sender.filter(|it| grantors.contains(it) && machines.rank(*it) == Some(Rank::Master))
         {
             grantors = vec![master];
+        }
+        // An independent server can still have a key from an earlier turn, and has then refused this one.
+        let mark = |server: &NodeId| machines.grant_of(*server, client).map(|it| it.mark);
+        let is_majority = |one: &&NodeId| {
+            grantors.iter().filter(|it| mark(it) == mark(one)).count() * 2 > roles.servers.len()
+        };
+        if let Some(current) =
+            grantors.iter().find(is_majority).map(mark).filter(|_| machines.ranks.is_empty())
+        {
+            grantors.retain(|it| mark(it) == current);
         }
         let by_queue = grantors.first().and_then(|it| self.grant_by_queue(client, *it));
         match grantors[..] {

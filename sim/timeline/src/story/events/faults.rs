@@ -104,6 +104,9 @@ impl Teller<'_, '_> {
                     spaced(*by)
                 )
             }
+            (Action::SlowDisk { by, .. }, _) => {
+                format!("{}: an fsync takes {} longer", clause(fault), spaced(*by))
+            }
             _ => clause(fault),
         };
         self.faults.push((id, self.id));

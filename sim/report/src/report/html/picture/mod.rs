@@ -41,15 +41,14 @@ pub struct Picture {
 
 impl Picture {
     pub fn of(outcome: &Outcome, fencing: Fencing) -> Self {
-        Self::shaped(
-            outcome,
-            fencing,
-            Story::to_next_sale(outcome, fencing),
-            Shape::Rows(layout::WIDTH),
-        )
+        Self::shaped(outcome, fencing, Shape::Rows(layout::WIDTH))
     }
 
-    pub fn shaped(outcome: &Outcome, fencing: Fencing, story: Story<'_>, shape: Shape) -> Self {
+    pub fn shaped(outcome: &Outcome, fencing: Fencing, shape: Shape) -> Self {
+        Self::of_story(outcome, fencing, Story::to_next_sale(outcome, fencing), shape)
+    }
+
+    pub fn of_story(outcome: &Outcome, fencing: Fencing, story: Story<'_>, shape: Shape) -> Self {
         let roles = Roles::of(&outcome.run.history);
         let Story { focus, mut steps, .. } = story;
         match shape {
