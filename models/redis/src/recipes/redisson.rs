@@ -178,6 +178,7 @@ impl Method for Multi {
 
     const NAME: &'static str = "redisson-multi";
     const ON: &'static [&'static str] = &["redis-independent"];
+    const CAN_ASK_ONCE: bool = true;
     const GIVES_TOKENS: bool = false;
     const IS_REENTRANT: bool = true;
     const LEASE_KEY: &'static str = Redisson::LEASE_KEY;

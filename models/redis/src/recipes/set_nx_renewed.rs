@@ -43,6 +43,9 @@ impl Method for SetNxRenewed {
         keys.key("renewal", renewal, OneOf("renewal", Renewal::ALL), &mut it.renewal);
         let every = "the time from one renewal to the next; without this key, a third of `ttl`";
         keys.key("renew_every", every, Maybe(Time::from(MILLISECOND)), &mut it.renew_every);
+        let ends =
+            "whether the renewals end at their first error or timeout, while the holder works on";
+        keys.key("renewal_ends_at_error", ends, Switch, &mut it.renewal_ends_at_error);
         let lost = "what a holder does if a renewal finds the lock lost";
         keys.key("on_lost", lost, OneOf("reaction", OnLost::ALL), &mut it.on_lost);
         let keeps = "whether a client has the same value in each turn, and takes a key that has this value, as RQ does";

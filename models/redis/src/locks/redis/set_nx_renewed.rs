@@ -7,7 +7,8 @@
 //! * **The lease has ended before a renewal**, because the process was paused or Redis did not answer: a
 //!   renewal that looks finds this out. The renewals then end. The holder stops its work only if it
 //!   listens ([`OnLost::Stops`]).
-//! * **No answer to a renewal**: the client renews again when the next renewal is due.
+//! * **No answer to a renewal**: the client renews again when the next renewal is due. With
+//!   [`RenewedLockSettings::renewal_ends_at_error`], it renews no more, and the holder is not told.
 //! * **Release**: the renewals end first. [`Release`] has the ways to remove the key.
 //! * **A process that hangs but runs** keeps its lock for ever.
 
@@ -45,6 +46,10 @@ pub struct RenewedLockSettings {
     pub release: Release,
     /// Whether a client has one value for all its holds, and takes a key that has this value.
     pub keeps_value: bool,
+    /// Whether the renewals of a hold end at their first error or timeout.
+    ///
+    /// Source: Redisson 3.12.0 (redisson/redisson, issue 2515); linagora/cozy-stack, pull request 4911.
+    pub renewal_ends_at_error: bool,
 }
 
 /// What a holder does that has lost its lock.
@@ -96,7 +101,7 @@ impl SetNxRenewed {
 
     /// Renews the lease of the present hold until it is given back or lost.
     fn keep(&mut self) -> Keeper {
-        let RenewedLockSettings { renewal, on_lost, .. } = self.settings;
+        let RenewedLockSettings { renewal, on_lost, renewal_ends_at_error, .. } = self.settings;
         let (host, contender, ttl) =
             (self.host.clone(), &mut self.lock.contender, self.settings.lock.ttl);
         let (until, standing, lock) =
@@ -119,6 +124,11 @@ impl SetNxRenewed {
                         let reason = "a renewal did not find its value any more";
                         host.note(Note::LockLost { lock: lock.clone(), hold: None, reason });
                     }
+                    return false;
+                }
+                Err(_) if renewal_ends_at_error => {
+                    let text = format!("a renewal of {lock} fails, and no further one follows");
+                    host.note(Note::Remark { text });
                     return false;
                 }
                 Err(_) => {}

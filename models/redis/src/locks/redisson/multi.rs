@@ -2,8 +2,10 @@
 //! independent servers. All of them have to be granted, or a majority.
 //!
 //! * **Acquire**: the client asks for the locks one after the other. Each request may take as long
-//!   as the whole try (in `RedLock`, an equal share of that). A try takes at most 1.5 s for each
-//!   lock. `lock()` repeats the try until one succeeds.
+//!   as the whole try (in `RedLock`, an equal share of that). `lock()` gives a try 1.5 s for each
+//!   lock, and repeats it until one succeeds.
+//! * **`tryLock`** is one try with the caller's time. It interrupts no request, so it can return
+//!   late. Without a time, it asks each server once, however long that takes.
 //! * **One lock is not granted**: the client releases all locks that were granted, and begins again
 //!   with the first. `RedLock` tolerates as many refusals as a majority allows.
 //! * **One server does not answer**: the client releases its lock without waiting for an answer,
@@ -138,16 +140,13 @@ impl RedissonMultiLock {
     }
 
     /// Source: `lockInterruptibly`, which assigns `unit.toMillis(leaseTime)` to `leaseTime` in its loop.
-    async fn lock(&mut self, unit: LeaseUnit) -> Grant {
+    async fn lock(&mut self) -> Grant {
         let mut lease = self.settings.lease;
         loop {
             let wait = self.time_for_a_try(lease);
             match self.try_lock(wait, lease).await {
-                Ok(Some(grant)) => {
-                    self.entered += 1;
-                    return grant;
-                }
-                Ok(None) => lease = lease.map(|lease| unit.convert_again(lease)),
+                Ok(Some(grant)) => return grant,
+                Ok(None) => lease = lease.map(|lease| self.lease_unit.convert_again(lease)),
                 Err(_) => {
                     self.host.sleep(self.settings.retry).await;
                     lease = self.settings.lease;
@@ -183,6 +182,7 @@ impl RedissonMultiLock {
             grant.valid_until = Some(self.host.mono() + passed);
             self.set_lease(&places, on_servers).await?;
         }
+        self.entered += 1;
         Ok(Some(grant))
     }
 
@@ -195,7 +195,7 @@ impl RedissonMultiLock {
                 return Some(granted);
             }
             self.give_back(&granted.places).await;
-            if verdict == Pass::TooLate || self.time_left(end).is_zero() {
+            if verdict == Pass::TooLate || wait.is_zero() || self.time_left(end).is_zero() {
                 return None;
             }
         }
@@ -205,8 +205,8 @@ impl RedissonMultiLock {
     async fn pass(&mut self, wait: Duration, end: Wall) -> (Pass, Granted) {
         let locks = self.locks.len();
         let for_each = match self.needs {
-            Needs::All => wait,
-            Needs::Majority => share(wait, locks),
+            Needs::Majority if !wait.is_zero() => share(wait, locks),
+            Needs::Majority | Needs::All => wait,
         };
         let mut granted = Granted::default();
         for place in 0..locks {
@@ -223,7 +223,7 @@ impl RedissonMultiLock {
                 None if has_just_enough => break,
                 None => {}
             }
-            if self.time_left(end).is_zero() {
+            if !wait.is_zero() && self.time_left(end).is_zero() {
                 return (Pass::TooLate, granted);
             }
         }
@@ -248,7 +248,8 @@ impl RedissonMultiLock {
     /// Asks for one of the locks; one that does not answer is given back.
     async fn ask(&mut self, place: usize, wait: Duration, of_try: Duration) -> Option<Grant> {
         let lock = &mut self.locks[place];
-        lock.ask_for(self.settings.lease.map(|_| of_try.saturating_mul(2)));
+        let first_lease = |lease| if of_try.is_zero() { lease } else { of_try.saturating_mul(2) };
+        lock.ask_for(self.settings.lease.map(first_lease));
         match lock.try_lock(wait).await {
             Ok(grant) => grant,
             Err(Failure::NoAnswer) => {
@@ -277,12 +278,12 @@ impl Lock for RedissonMultiLock {
     }
 
     async fn acquire(&mut self) -> Grant {
-        self.lock(self.lease_unit).await
+        self.lock().await
     }
 
     /// A caller with a time limit uses `tryLock`, which converts its lease only once.
-    async fn try_acquire(&mut self, host: &Host, limit: Duration) -> Option<Grant> {
-        host.timeout(limit, self.lock(LeaseUnit::Milliseconds)).await.ok()
+    async fn try_acquire(&mut self, _: &Host, limit: Duration) -> Option<Grant> {
+        self.try_lock(limit, self.settings.lease).await.ok().flatten()
     }
 
     async fn release(&mut self, _grant: Grant) -> ReleaseOutcome {
