@@ -143,6 +143,11 @@ fn queued<'s>(
 /// Of a node that is in no queue. Where it is a lock, it has an owner, and another client can have asked for its
 /// deletion.
 fn deletion(state: &dyn View<'_>, name: &str, path: &Name, asker: SessionId) -> String {
+    if asker == SessionId::NONE {
+        return format!(
+            "{name} deletes the empty container {path}, so its sequence numbers begin at 0 again"
+        );
+    }
     let owner = state.owners().queues().session(path);
     let Some(of) = owner.and_then(|owner| client(state, owner)) else {
         return format!("{name} deletes {path}");

@@ -104,6 +104,11 @@ pub trait Method {
         Self::GIVES_TOKENS
     }
 
+    /// Returns a warning for a store that checks the lock's tokens, if these can fall without any fault.
+    fn falling_token(_: &Self::Settings) -> Option<Warning> {
+        None
+    }
+
     /// Returns whether the client renews its lease while it works, so that the lease has no fixed
     /// end.
     fn is_renewed(_: &Self::Settings) -> bool {

@@ -21,7 +21,8 @@
 //!
 //! * Every client may do everything. There are no ACLs, quotas, authentication or digests of the
 //!   tree.
-//! * There are no container or TTL nodes, and no `multiRead`.
+//! * There are no TTL nodes, and no `multiRead`. The leader deletes a container only if its data are
+//!   empty and were never set, as Curator's are. It does so up to one tick late.
 //! * The ensemble never changes. There is no `reconfig`, observer, read-only mode or local session.
 //! * A server writes a snapshot only when a follower has received another log than its own.
 //!   ZooKeeper also writes one every 100,000 transactions and when a server begins to lead. The log

@@ -6,7 +6,7 @@ use fencepost_core::machine::Boot;
 use fencepost_core::process::Process;
 use fencepost_core::shop::LockUse;
 use fencepost_faults::toml::{Keys, OneOf, Switch};
-use fencepost_product::{Client, Method, Servers, second};
+use fencepost_product::{Client, Method, Servers, Warning, second};
 
 use super::write_lock::session_keys;
 use super::write_lock::{queue, session_end};
@@ -14,6 +14,7 @@ use crate::backend::TIMEOUT;
 use crate::locks::curator::{
     CuratorSettings, InterProcessMutex, MAX_RETRIES_LIMIT, OnReconnected, Reaction,
 };
+use crate::locks::zookeeper::Token;
 
 /// The recipe `curator`.
 pub struct Curator;
@@ -56,6 +57,10 @@ impl Method for Curator {
         it.session_timeout.saturating_add(calls)
     }
 
+    fn falling_token(it: &CuratorSettings) -> Option<Warning> {
+        in_container(it.token)
+    }
+
     fn keys(it: &mut CuratorSettings, keys: &mut Keys<'_, '_>) {
         let times = [&mut it.session_timeout, &mut it.connection_timeout, &mut it.retry_base];
         client_keys(keys, times, &mut it.max_retries);
@@ -74,6 +79,13 @@ impl Method for Curator {
             InterProcessMutex::with_session_end(host, &nodes, it, end)
         })
     }
+}
+
+/// Returns the warning about a token of a znode whose parent is a container.
+pub(super) fn in_container(token: Token) -> Option<Warning> {
+    let why = "Curator's sequence numbers begin at 0 again after an idle minute, and the store \
+               then refuses rightful holders: use `czxid`";
+    (token == Token::Sequence).then(|| Warning::new("token", why))
 }
 
 /// Reads or writes the keys that say when Curator gives up its session.

@@ -8,10 +8,10 @@ use fencepost_core::shop::LockUse;
 use fencepost_core::shop::leader::Term;
 use fencepost_faults::toml::{Keys, OneOf, Switch, Time};
 use fencepost_product::keys::MILLISECOND;
-use fencepost_product::{Client, Method, Servers};
+use fencepost_product::{Client, Method, Servers, Warning};
 
-use super::curator::{Curator, client_keys, session_end_keys};
-use super::write_lock::{PATH, session_end};
+use super::curator::{Curator, client_keys, in_container, session_end_keys};
+use super::write_lock::{PATH, session_end, token_key};
 use crate::locks::curator::{
     CuratorSettings, LatchVersion, LeaderLatch, LeaderLatchSettings, LeaderSelector,
     LeaderSelectorSettings, Reaction,
@@ -49,6 +49,10 @@ impl Method for Latch {
         session_end_keys(keys, lock_use);
     }
 
+    fn falling_token(it: &LeaderLatchSettings) -> Option<Warning> {
+        in_container(it.token)
+    }
+
     fn round(it: &LeaderLatchSettings) -> Duration {
         Curator::round(&CuratorSettings {
             session_timeout: it.session_timeout,
@@ -67,6 +71,7 @@ impl Method for Latch {
         let version = "the release of Curator: since 5.7, a client leads only by a node of its present \
                        session; since 5.8, it queues up again if the parent of the nodes is gone";
         keys.key("version", version, OneOf("release", LatchVersion::ALL), &mut it.version);
+        token_key(keys, &mut it.token);
         keys.key("path", "the parent of the candidates' nodes", PATH, &mut it.path);
     }
 
@@ -93,6 +98,10 @@ impl Method for Selector {
 
     fn options(keys: &mut Keys<'_, '_>, lock_use: &mut LockUse) {
         session_end_keys(keys, lock_use);
+    }
+
+    fn falling_token(it: &LeaderSelectorSettings) -> Option<Warning> {
+        in_container(it.mutex.token)
     }
 
     fn round(it: &LeaderSelectorSettings) -> Duration {

@@ -6,9 +6,9 @@ use fencepost_core::machine::Boot;
 use fencepost_core::process::Process;
 use fencepost_core::shop::LockUse;
 use fencepost_faults::toml::{Keys, Switch};
-use fencepost_product::{Client, Method, Servers};
+use fencepost_product::{Client, Method, Servers, Warning};
 
-use super::curator::Curator;
+use super::curator::{Curator, in_container};
 use super::write_lock::session_end;
 use crate::locks::curator::{CuratorReadWriteSettings, InterProcessMutex};
 
@@ -35,6 +35,10 @@ impl Method for CuratorReadWrite {
 
     fn options(keys: &mut Keys<'_, '_>, lock_use: &mut LockUse) {
         Curator::options(keys, lock_use);
+    }
+
+    fn falling_token(it: &CuratorReadWriteSettings) -> Option<Warning> {
+        in_container(it.lock.token)
     }
 
     fn round(it: &CuratorReadWriteSettings) -> Duration {

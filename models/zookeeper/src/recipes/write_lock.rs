@@ -106,13 +106,18 @@ pub fn session_keys(keys: &mut Keys<'_, '_>, it: &mut SessionEnd) {
 
 /// Reads or writes the keys that all locks with a queue of nodes have.
 pub fn queue(keys: &mut Keys<'_, '_>, token: &mut Token, path: &mut Name) {
+    token_key(keys, token);
+    path_key(keys, path);
+}
+
+pub fn token_key(keys: &mut Keys<'_, '_>, token: &mut Token) {
     keys.key(
         "token",
-        "the fencing token: the transaction that created the client's node, or the node's number",
+        "the fencing token: the transaction that created the client's node, or the node's number, \
+         which can begin at 0 again under Curator",
         OneOf("kind of token", Token::ALL),
         token,
     );
-    path_key(keys, path);
 }
 
 /// The key for the parent of the nodes.

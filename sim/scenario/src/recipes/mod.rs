@@ -258,6 +258,11 @@ impl Recipe {
         each!(self, M, _it => M::ADDS_TOKENS)
     }
 
+    /// See [`Method::falling_token`].
+    pub(crate) fn falling_token(&self) -> Option<Warning> {
+        each!(self, M, it => M::falling_token(it))
+    }
+
     /// See [`Method::CAN_ASK_ONCE`].
     pub(crate) const fn can_ask_once(&self) -> bool {
         !self.waits() || each!(self, M, _it => M::CAN_ASK_ONCE)

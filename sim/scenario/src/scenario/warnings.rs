@@ -76,6 +76,9 @@ impl Scenario {
         if self.lock.has_stock() && self.shop.buyer.retries > 0 && !self.shop.has_order_store() {
             misplaced.push(Warning::new("retries", "a buyer repeats no statement to the database"));
         }
+        if self.shop.fencing != Fencing::Off && !self.store_issues_tokens() {
+            misplaced.extend(self.lock.falling_token());
+        }
         misplaced.extend(self.misplaced_token());
         misplaced.extend(self.misplaced_lock_use());
         misplaced.extend(self.misplaced_readers());

@@ -50,7 +50,7 @@
 //!   `PSYNC` when the replication stream begins.
 //! * ZooKeeper requests that the model does not know, such as `setACL`, `addWatch` and `whoAmI`,
 //!   fail with `UNIMPLEMENTED`, in the order of the requests. `getACL` answers that everyone may do
-//!   everything. Container nodes are never removed. A node without data has empty data. All
+//!   everything. Containers with data are never removed. A node without data has empty data. All
 //!   four-letter words are disabled.
 //! * The append-only file and the ensemble's log lie in memory. They are never rewritten, so they
 //!   grow with each write.

@@ -14,10 +14,11 @@ use super::retry::RetryPolicy;
 use super::{Reaction, deletes};
 use crate::lean::Order as _;
 use crate::locks::standing::Standing;
+use crate::locks::zookeeper::Token;
 use crate::locks::{Grant, Lock, Lost, Origin};
 use crate::machine::{InputId, NodeId};
 use crate::model::client::{ClientSettings, Event, KeeperState, SessionEnd};
-use crate::model::protocol::{Answer, ErrorCode, EventKind, Op, Path};
+use crate::model::protocol::{Answer, ErrorCode, EventKind, Op, Path, Stat};
 use crate::model::tree::path;
 use crate::named::named;
 use crate::note::{Name, Note, ReleaseOutcome};
@@ -62,6 +63,7 @@ pub struct LeaderLatchSettings {
     pub on_suspended: Reaction,
     /// The release of Curator.
     pub version: LatchVersion,
+    pub token: Token,
 }
 
 impl Default for LeaderLatchSettings {
@@ -77,6 +79,7 @@ impl Default for LeaderLatchSettings {
             // `StandardConnectionStateErrorPolicy`, the default of `CuratorFrameworkFactory.Builder`.
             on_suspended: Reaction::Stops,
             version: LatchVersion::default(),
+            token: Token::Sequence,
         }
     }
 }
@@ -102,8 +105,8 @@ impl Default for LeaderLatchSettings {
 ///   [`LatchVersion::V5_8`], the client does nothing more when it is connected again. The role stays
 ///   free.
 ///
-/// **The fencing token** is the number in the name of the leader's node, as `getLastPathIsLeader()`
-/// tells it.
+/// **The fencing token** comes from the leader's node, which `getLastPathIsLeader()` names. Its `czxid`
+/// never falls. Its number begins at 0 again after the servers have deleted the empty parent.
 ///
 /// Source: Curator 5.4.0, and its changes until 5.9.0.
 #[doc(hidden)]
@@ -271,29 +274,38 @@ impl Latch {
                 self.resign("another node is the first");
                 self.wait_for_deletion(format!("{}/{predecessor}", self.shared.base).into()).await;
             }
-            Some([]) if self.may_lead_by(&own).await => {
-                self.lead(Leadership { token: number(name).parse().unwrap_or(u64::MAX), input });
-            }
-            Some([]) | None => self.reset(),
+            Some([]) => match self.token_to_lead_by(&own).await {
+                Some(token) => self.lead(Leadership { token, input }),
+                None => self.reset(),
+            },
+            None => self.reset(),
         }
     }
 
-    /// Older releases trust a node of a session that the client has given up.
-    async fn may_lead_by(&self, node: &Path) -> bool {
-        self.shared.settings.version < LatchVersion::V5_7 || self.is_of_this_session(node).await
+    /// `None` if the client may not lead by this node. Older releases trust a node of a session that the
+    /// client has given up. Source: `LeaderLatch.checkLeadership` of 5.7.0.
+    async fn token_to_lead_by(&self, node: &Path) -> Option<u64> {
+        let LeaderLatchSettings { version, token, .. } = self.shared.settings;
+        let trusts = version < LatchVersion::V5_7;
+        let sequence = number(path::name(node)).parse().unwrap_or(u64::MAX);
+        if trusts && token == Token::Sequence {
+            return Some(sequence);
+        }
+        let stat = self.stat(node).await?;
+        (trusts || stat.ephemeral_owner == self.framework.session()).then_some(match token {
+            Token::Czxid => stat.czxid.0,
+            Token::Sequence => sequence,
+        })
     }
 
-    /// Whether the present session owns a node. Source: `LeaderLatch.checkLeadership` of 5.7.0.
-    async fn is_of_this_session(&self, path: &Path) -> bool {
+    async fn stat(&self, path: &Path) -> Option<Stat> {
         let framework = &self.framework;
         let read = deletes::perform(framework, framework.host().wall(), async || {
             let get_data = Op::GetData { path: path.clone(), watch: false };
             framework.request(get_data).await.result
         });
-        matches!(
-            read.await,
-            Some(Ok(Answer::Data { stat, .. })) if stat.ephemeral_owner == framework.session()
-        )
+        let Answer::Data { stat, .. } = read.await?.ok()? else { return None };
+        Some(stat)
     }
 
     /// Watches the node before its own, and lists the queue again when it is deleted. Source:

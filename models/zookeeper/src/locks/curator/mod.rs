@@ -66,8 +66,8 @@
 //!
 //! **The fencing token** is not part of Curator, whose mutex knows only the path of its node. A
 //! user who needs a token writes a `LockInternalsDriver` that takes the `czxid` from the creation
-//! of the node, or asks for it if the node was found again. Another source is the number in the
-//! node's name. See [`Token`].
+//! of the node, or asks for it if the node was found again. The number in the node's name is
+//! no safe token: the parent is a container, so the numbers begin at 0 again after an idle minute. See [`Token`].
 //!
 //! Source: Curator 5.4.0, commit 526e38c77fdd3d24f155ab49886fe7a9d8aab2d5 of the repository
 //! apache/curator. Three behaviours were observed with its jars on ZooKeeper 3.8.0: the gap of the
@@ -77,8 +77,6 @@
 //!
 //! Differences from Curator:
 //!
-//! * The node above the queue is a persistent node and not a container, so its numbers never
-//!   restart.
 //! * A release does not remove watches that have not fired.
 //! * No `EnsembleTracker` asks for the ensemble's configuration.
 //! * Every thread has its own client.

@@ -267,7 +267,7 @@ impl Lock for EphemeralNode {
                 Err(ErrorCode::NoNode) => {
                     let (parent, _) = self.path.rsplit_once('/').unwrap_or_default();
                     // A failure here makes the next creation fail.
-                    let _ = make_path(parent, |op| self.client.request(op)).await;
+                    let _ = make_path(parent, Bytes::new(), |op| self.client.request(op)).await;
                 }
                 Err(_) => self.deletion().await,
             }

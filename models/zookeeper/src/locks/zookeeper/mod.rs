@@ -83,7 +83,7 @@ pub enum Leftover {
 pub enum Token {
     /// The transaction that created the holder's node.
     Czxid,
-    /// The number in the name of the holder's node.
+    /// The number in the name of the holder's node. Under Curator, it begins at 0 again after an idle minute.
     Sequence,
 }
 
@@ -124,9 +124,10 @@ impl Default for ZooKeeperLockSettings {
     }
 }
 
-/// Creates a node and what is above it, unless they are there.
+/// Creates a node and what is above it, unless they are there. Each gets these data.
 pub(super) async fn make_path<F: Future<Output = Reply>>(
     path: &str,
+    data: Bytes,
     request: impl Fn(Op) -> F,
 ) -> Result<(), ErrorCode> {
     let ends = path.match_indices('/').skip(1).map(|(end, _)| end);
@@ -138,7 +139,7 @@ pub(super) async fn make_path<F: Future<Output = Reply>>(
             Err(error) => return Err(error),
         }
         let mode = CreateMode::PERSISTENT;
-        let create = Op::Create { path, data: Bytes::new(), mode, with_stat: false };
+        let create = Op::Create { path, data: data.clone(), mode, with_stat: false };
         match request(create).await.result {
             Ok(_) | Err(ErrorCode::NodeExists) => {}
             Err(error) => return Err(error),

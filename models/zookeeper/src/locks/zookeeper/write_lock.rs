@@ -97,7 +97,7 @@ impl WriteLock {
         let mut events = client.listen();
         self.remove_leftover(&client).await?;
         // `ProtocolSupport.java`, `ensurePathExists`. The model also creates the parent's ancestors.
-        make_path(&self.parent, |op| client.request(op)).await?;
+        make_path(&self.parent, Bytes::new(), |op| client.request(op)).await?;
         loop {
             let own = match self.own.take() {
                 Some(own) => own,

@@ -88,7 +88,7 @@ pub(super) const fn flags(mode: CreateMode) -> i32 {
     mode.ephemeral as i32 | (mode.sequential as i32) << 1
 }
 
-/// Returns the mode for these flags. A container counts as a persistent node. `None` for a time to
+/// Returns the mode for these flags. A container has that of a persistent node. `None` for a time to
 /// live and for invalid flags.
 pub(super) const fn mode(flags: i32) -> Option<CreateMode> {
     match flags {

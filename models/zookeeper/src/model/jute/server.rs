@@ -2,7 +2,9 @@
 //! whole frame.
 
 use super::super::codec::{Reader, Writer};
+use super::super::protocol::container::container;
 use super::super::protocol::extra::without_stats;
+use super::super::protocol::null::is_null;
 use super::super::protocol::{
     Answer, Connect, Connected, CreateMode, ErrorCode, EventKind, Op, Password, SessionId,
     SetWatches, Stat, WatchedEvent, Zxid,
@@ -114,6 +116,8 @@ fn read_create(reader: &mut Reader<'_>, kind: i32) -> Option<(Result<Op, i32>, A
         None if kind::has_ttl(flags) => Err(UNIMPLEMENTED),
         None => Err(ErrorCode::BadArguments.code()),
     };
+    let is_container = kind == kind::CREATE_CONTAINER && data.is_empty() && !is_null(&data);
+    let data = if is_container { container() } else { data };
     let create =
         create.map(|mode| Op::Create { path, data, mode, with_stat: kind != kind::CREATE });
     Some((create, acl))

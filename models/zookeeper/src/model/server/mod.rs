@@ -293,7 +293,8 @@ impl Server {
             }
             (timer::TICK, Role::Leading(leader)) => return leader.half_tick(&self.core, context),
             (timer::SESSIONS, Role::Leading(leader)) => {
-                return leader.expire_sessions(&mut self.core, context);
+                leader.expire_sessions(&mut self.core, context)?;
+                return leader.delete_containers(&mut self.core, context);
             }
             (timer::RETRY, Role::Following(follower)) => follower.retry(context),
             (timer::DEADLINE, role) => {

@@ -6,6 +6,7 @@
 //! Source: `Leader.java`, `LearnerHandler.java`, `Learner.java`, `Follower.java`.
 
 mod broadcast;
+mod containers;
 mod follower;
 mod joining;
 mod leader;

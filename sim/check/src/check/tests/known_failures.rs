@@ -332,3 +332,20 @@ fn a_session_of_consul_without_an_agent_ends_with_the_health_of_its_server() {
     assert_eq!(level(true), Level::LosesData);
     assert!(level(false) < Level::LosesData);
 }
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_sequence_token_loses_data_if_the_parent_is_a_container() {
+    for (lock, token, loses) in
+        [("curator", "sequence", true), ("curator", "czxid", false), ("kazoo", "sequence", false)]
+    {
+        let settings = format!("lock.token={token} shop.fencing=reads-and-writes work=2s");
+        let asked = question(lock, "", &settings).unwrap();
+        let margins = searched_to(Depth::Pair, &asked, &["pause"], "").margins;
+        assert_eq!(margins.iter().any(|it| it.lost_data_ms.is_some()), loses, "{lock} {token}");
+        assert_eq!(
+            asked.scenario.misplaced_settings().iter().any(|it| it.contains("`czxid`")),
+            loses
+        );
+    }
+}

@@ -5,10 +5,14 @@
 use bytes::Bytes;
 
 use super::protocol::Path;
+use super::protocol::container::{container, is_container};
 use super::protocol::null::{is_null, null};
 
 /// The length that stands for null. Source: `BinaryOutputArchive.java`, `writeString`, `writeBuffer`.
 pub const NULL: u32 = u32::MAX;
+
+/// The length that stands for a container in the model's files.
+const CONTAINER: u32 = NULL - 1;
 
 /// Writes what a [`Reader`] reads.
 #[derive(Debug, Default)]
@@ -48,6 +52,11 @@ impl Writer {
         }
         self.count(data.len());
         self.bytes.extend_from_slice(data);
+    }
+
+    /// Writes the data of a node to a file. Unlike a reply, a file keeps the mark of a container.
+    pub(super) fn stored(&mut self, data: &[u8]) {
+        if is_container(data) { self.u32(CONTAINER) } else { self.data(data) }
     }
 
     pub fn path(&mut self, path: &str) {
@@ -119,6 +128,13 @@ impl<'a> Reader<'a> {
         match self.u32()? {
             NULL => Some(null()),
             length => self.bytes(usize::try_from(length).ok()?),
+        }
+    }
+
+    pub(super) fn stored(&mut self) -> Option<Bytes> {
+        match self.rest.starts_with(&CONTAINER.to_be_bytes()) {
+            true => self.u32().map(|_| container()),
+            false => self.buffer(),
         }
     }
 

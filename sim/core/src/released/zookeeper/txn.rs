@@ -115,7 +115,7 @@ impl Txn {
             Self::Create { path, data, ephemeral, parent_cversion } => {
                 to.u8(1);
                 to.path(path);
-                to.data(data);
+                to.stored(data);
                 to.u8(u8::from(*ephemeral));
                 to.i32(*parent_cversion);
             }
@@ -162,7 +162,7 @@ impl Txn {
         Some(match from.u8()? {
             1 => Self::Create {
                 path: from.path()?,
-                data: from.buffer()?,
+                data: from.stored()?,
                 ephemeral: from.u8()? != 0,
                 parent_cversion: from.i32()?,
             },

@@ -1,5 +1,7 @@
 //! The messages between clients and servers.
 
+#[doc(hidden)]
+pub mod container;
 mod error;
 mod ids;
 #[doc(hidden)]

@@ -5,7 +5,7 @@ use serde::Serialize;
 
 use super::{ErrorCode, Path, SessionId, Zxid};
 
-/// The kind of a new node. Source: `CreateMode.java`. Container and TTL nodes are not modelled.
+/// The kind of a new node. Source: `CreateMode.java`. It has no mode for container and TTL nodes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct CreateMode {
     /// Whether the node is deleted when the session that created it ends.

@@ -55,7 +55,7 @@ impl DataTree {
 }
 
 fn write_node(node: &Node, to: &mut Writer) {
-    to.data(&node.data);
+    to.stored(&node.data);
     let stat = &node.stat;
     for zxid in [stat.czxid, stat.mzxid, stat.pzxid] {
         to.u64(zxid.0);
@@ -68,7 +68,7 @@ fn write_node(node: &Node, to: &mut Writer) {
 }
 
 fn read_node(from: &mut Reader<'_>) -> Option<Node> {
-    let data = from.buffer()?;
+    let data = from.stored()?;
     let stat = Persisted {
         czxid: Zxid(from.u64()?),
         mzxid: Zxid(from.u64()?),
