@@ -2,7 +2,9 @@
 
 use std::time::Duration;
 
-use crate::plan::{Action, Fault, Groups, HOLDER, MASTER, REST, Start, Trigger};
+use crate::plan::{
+    Action, BEFORE_REPLICATION, Fault, Groups, HOLDER, MASTER, REQUESTER, REST, Start, Trigger,
+};
 
 /// Source: systemd, the default of `RestartSec`.
 const RESTART_TAKES: Duration = Duration::from_millis(100);
@@ -31,6 +33,12 @@ pub enum When {
     Acquired,
     /// A client has read the stock, and has not written it yet.
     StockSeen,
+    /// The master has granted the lock and replied, and no replica has the lock. Nothing from that master reaches
+    /// its replicas until the fault ends. A run without replicas is an error.
+    BeforeReplication,
+    /// A Redis has set a key, and its reply is on the way. This is the moment between `SETNX` and `EXPIRE`.
+    /// [`Who::Holder`] is the client that has sent the command.
+    KeySet,
 }
 
 impl Who<'_> {
@@ -51,6 +59,8 @@ impl When {
             Self::Start => return Start::At(after),
             Self::Acquired => "acquired",
             Self::StockSeen => "stock-seen",
+            Self::BeforeReplication => BEFORE_REPLICATION,
+            Self::KeySet => "key-set",
         };
         Start::When(Trigger { event: event.to_owned(), after, ..Trigger::default() })
     }
@@ -103,6 +113,11 @@ impl Fault {
     #[must_use]
     pub fn at(mut self, when: When) -> Self {
         self.start = when.start(*self.delay());
+        if when == When::KeySet {
+            // No client believes in its lock yet.
+            self.action =
+                self.action.renamed(|it| if it == HOLDER { REQUESTER } else { it }.to_owned());
+        }
         self
     }
 

@@ -35,7 +35,7 @@ pub use crate::draw::{Focus, RandomFaults, draw_fault};
 pub use crate::kind::FaultClass;
 pub use crate::kind::FaultKind;
 pub use crate::limits::FaultLimits;
-#[doc(hidden)]
-pub use crate::plan::REST;
 pub use crate::plan::{Action, Fault, Groups, HOLDER, MASTER, Plan, REQUESTER, Start, Trigger};
+#[doc(hidden)]
+pub use crate::plan::{BEFORE_REPLICATION, REST};
 pub use crate::stage::{FaultTargets, Stage};

@@ -23,6 +23,10 @@ pub const MASTER: &str = "master";
 /// In the second group of a fault: all nodes that the fault does not name, except the stores.
 pub const REST: &str = "rest";
 
+/// In [`Trigger::event`]: a master has granted the lock and replied, and no replica has the lock.
+#[doc(hidden)]
+pub const BEFORE_REPLICATION: &str = "before-replication";
+
 /// The faults of one run, in the order of the scenario file.
 pub type Plan = Vec<Fault>;
 

@@ -57,31 +57,14 @@
 //! meantime:
 //!
 //! ```
-//! use fencepost::judge::ViolationKind::{Oversell, TwoHolders};
-//! use fencepost::report;
-//! use fencepost::scenario::{Fencing, Scenario};
+//! use fencepost::prelude::*;
 //!
-//! let sale = Scenario::from_toml("sale.toml", r#"
-//!     title = "The holder that paused"
-//!     duration = "60s"
-//!     backend = { kind = "redis" }
-//!     lock = { recipe = "set-nx", ttl = "10s" }
-//!     shop = { stock = 1, buyers = 3 }
-//!
-//!     [[faults]]
-//!     kind = "pause"
-//!     node = "buyer-1"
-//!     when = { event = "stock-seen", node = "buyer-1" }
-//!     for = "15s"
-//! "#)?;
-//! let outcome = sale.run(2)?;
-//! assert!(outcome.verdict.kinds().contains(&Oversell));
-//! println!("{}", report::text(&sale, &outcome)); // who believed what, and when
-//!
-//! // A store that checks the token of each request: two still hold the lock, and nothing is oversold.
-//! let fenced = sale.but(|s| s.shop.fencing = Fencing::ReadsAndWrites);
-//! let kinds = fenced.run(2)?.verdict.kinds();
-//! assert!(kinds.contains(&TwoHolders) && !kinds.contains(&Oversell));
+//! let pause = Fault::pause(Who::Holder).at(When::StockSeen).lasting(Duration::from_secs(15));
+//! let sale = Scenario::redis().with_lease(Duration::from_secs(10)).with_faults([pause]);
+//! let run = sale.run(0)?;
+//! assert!(run.oversold() > 0);
+//! println!("{}", sale.story(&run));
+//! assert_eq!(sale.with_token(TokenFrom::Store).run(0)?.oversold(), 0);
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!

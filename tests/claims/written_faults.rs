@@ -1,7 +1,8 @@
 //! The calls with which a test writes its own faults, its lease and its questions.
 
+use fencepost::judge::ViolationKind::{Oversell, StuckLock, TwoHolders};
 use fencepost::prelude::*;
-use fencepost_stories::systems;
+use fencepost_stories::{seeds, systems};
 
 const SECOND: Duration = Duration::from_secs(1);
 
@@ -76,4 +77,88 @@ fn a_story_names_no_holder_without_its_grant() {
     for buyer in ["buyer-1", "buyer-2", "buyer-3"] {
         assert_eq!(story.find(buyer), story.find(&format!("{buyer} gets the lock")), "{story}");
     }
+}
+
+#[test]
+fn each_system_survives_a_short_pause_after_the_read() {
+    for sale in systems() {
+        let pause = Fault::pause(Who::Holder).at(When::StockSeen).lasting(SECOND / 2);
+        sale.with_faults([pause]).sweep(seeds(1, 20)).must_never(Oversell);
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_dead_holder_blocks_nobody_on_each_system() {
+    for sale in systems() {
+        sale.with_faults([Fault::power_loss(Who::Holder)]).sweep(seeds(1, 5)).must_never(StuckLock);
+    }
+}
+
+fn slow_failover(sale: &mut Scenario) {
+    let Some(Backend::RedisSentinel(servers)) = &mut sale.backend else { unreachable!() };
+    servers.down_after = 30 * SECOND;
+}
+
+#[test]
+fn the_order_of_the_calls_does_not_matter() {
+    let calls: [fn(Scenario) -> Scenario; 5] = [
+        |it| it.with_faults([Fault::pause(Who::Holder).lasting(9 * SECOND)]),
+        |it| it.with_lease(2 * SECOND),
+        |it| it.with_work(SECOND),
+        |it| it.but(slow_failover),
+        |it| it.but(|s| s.duration = 17 * SECOND),
+    ];
+    for count in [4, 5] {
+        let from = |first| {
+            calls[..count]
+                .iter()
+                .cycle()
+                .skip(first)
+                .take(count)
+                .fold(Scenario::sentinel(), |it, call| call(it))
+        };
+        (1..count).for_each(|first| assert_eq!(from(first), from(0)));
+        assert_eq!(from(0).duration == 17 * SECOND, count == 5);
+    }
+}
+
+#[test]
+fn a_field_that_changes_after_the_faults_lengthens_the_run() {
+    let mut sale = Scenario::sentinel().with_faults([Fault::partition([Who::Master, Who::Holder])]);
+    slow_failover(&mut sale);
+    let run = sale.run(0).unwrap();
+    assert!(run.oversold() > 0);
+    assert_eq!(Scenario::from_toml("sale", &sale.to_toml()).unwrap().duration, run.run.simulated);
+    sale.sweep(0..1).must_find(TwoHolders);
+}
+
+#[test]
+#[should_panic(expected = "a lock whose lease outlasts the work")]
+fn a_store_that_refuses_all_slow_buyers_names_the_lease() {
+    Scenario::redis()
+        .with_work(5 * SECOND)
+        .with_token(TokenFrom::Store)
+        .with_faults([])
+        .run(0)
+        .unwrap()
+        .oversold();
+}
+
+#[test]
+fn only_a_master_with_replicas_can_die_before_it_replicates() {
+    let [redis, sentinel, redlock, zookeeper] = systems()
+        .map(|it| it.with_faults([Fault::power_loss(Who::Master).at(When::BeforeReplication)]));
+    assert_eq!(Scenario::from_toml("sale", &sentinel.to_toml()).unwrap(), sentinel);
+    for sale in [redis, redlock, zookeeper] {
+        assert!(sale.run(0).unwrap_err().to_string().contains("asynchronous replicas"));
+    }
+}
+
+#[test]
+fn the_replication_goes_on_after_the_fault() {
+    let pause = Fault::pause(Who::Holder).at(When::BeforeReplication).lasting(SECOND / 10);
+    let death = Fault::power_loss(Who::Master).after(SECOND / 2);
+    let sale = Scenario::sentinel().with_lease(8 * SECOND).with_work(6 * SECOND);
+    assert_eq!(sale.with_faults([pause, death]).run(0).unwrap().oversold(), 0);
 }

@@ -36,6 +36,16 @@ fn a_restart_oversells() {
     insta::assert_snapshot!(oversells_without(TokenFrom::Store, sale));
 }
 
+/// The key never expires. `SET NX PX` does both in one command.
+#[test]
+fn a_crash_between_setnx_and_expire_blocks_all_clients() {
+    let sale = Scenario::redis().with_faults([Fault::restart(Who::Holder).at(When::KeySet)]);
+    sale.clone().sweep(seeds(1, 20)).must_never(ViolationKind::StuckLock);
+    let two_steps =
+        sale.but(|s| s.lock = Recipe::SetnxExpire(Default::default())).with_lease(4 * SECOND);
+    insta::assert_snapshot!(two_steps.sweep(0..1).must_find(ViolationKind::StuckLock).story());
+}
+
 #[test]
 fn the_stores_token_cures_random_faults() {
     let sale = Scenario::redis().with_token(TokenFrom::Store);

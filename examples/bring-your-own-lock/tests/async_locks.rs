@@ -157,3 +157,89 @@ fn zookeeper_ends_the_session_of_a_paused_holder() {
     let pause = Fault::pause(Who::Holder).at(When::StockSeen).lasting(10 * SECOND);
     oversells_without(TokenFrom::Lock, sale.with_faults([pause]));
 }
+
+/// The key's value is its deadline by the client's clock. A client whose clock is ahead takes a live lock.
+struct Deadline(Node, ConnectionManager, Clock);
+
+type Clock = fn(&Node) -> u64;
+
+const STD_CLOCK: Clock = |_| std::time::UNIX_EPOCH.elapsed().unwrap().as_millis() as u64;
+const HOST_CLOCK: Clock = |node| node.host().wall().as_millis();
+
+impl OwnLock for Deadline {
+    type Guard = ();
+
+    async fn acquire(&self) {
+        let take = redis::Script::new(
+            "if tonumber(redis.call('GET', KEYS[1]) or 0) > tonumber(ARGV[1]) then return 0 end
+            redis.call('SET', KEYS[1], ARGV[2]) return 1",
+        );
+        loop {
+            let now = self.2(&self.0);
+            let until = now + LEASE.as_millis() as u64;
+            if take
+                .key(KEY)
+                .arg(now)
+                .arg(until)
+                .invoke_async(&mut self.1.clone())
+                .await
+                .unwrap_or(false)
+            {
+                return;
+            }
+            back_off(&self.0).await;
+        }
+    }
+
+    async fn release(&self, (): &()) -> ReleaseOutcome {
+        redis::cmd("DEL").arg(KEY).query_async::<bool>(&mut self.1.clone()).await.into()
+    }
+}
+
+fn deadline(clock: Clock) -> Scenario {
+    let lock = own::recipe(KEY, async move |node: Node| {
+        Deadline(node.clone(), node.redis_manager("redis", TIMEOUT), clock)
+    });
+    Scenario::redis().but(|s| s.lock = lock.lease(LEASE).into())
+}
+
+fn stepped(clock: Clock, by: Duration) -> Scenario {
+    deadline(clock).with_faults([Fault::clock_step(Who::Node("buyer-2"), by)])
+}
+
+#[test]
+fn a_clock_step_reaches_the_clock_of_the_host() {
+    stepped(HOST_CLOCK, 3600 * SECOND).sweep(0..20).must_find(ViolationKind::TwoHolders);
+    stepped(HOST_CLOCK, SECOND).sweep(0..2).must_never(ViolationKind::TwoHolders);
+}
+
+#[test]
+#[should_panic(expected = "it has not tested the clients' clocks")]
+fn a_sweep_with_a_clock_step_refuses_the_clock_of_std() {
+    stepped(STD_CLOCK, 3600 * SECOND).sweep(0..1).must_never(ViolationKind::TwoHolders);
+}
+
+#[test]
+#[should_panic(expected = "Read `node.host().wall()`")]
+fn one_run_with_a_clock_step_refuses_the_clock_of_std() {
+    stepped(STD_CLOCK, 3600 * SECOND).run(0).unwrap().oversold();
+}
+
+#[test]
+#[should_panic(expected = "it has not tested the clients' clocks")]
+fn a_search_with_clock_steps_refuses_the_clock_of_std() {
+    let zero = Duration::ZERO;
+    let steps = Faults::everyday().pause(zero).cut(zero).late_write(zero);
+    deadline(STD_CLOCK).search(steps).must_never(ViolationKind::Oversell);
+}
+
+#[test]
+fn a_pause_and_your_own_work_add_up() {
+    let lock =
+        async |node: Node| Deadline(node.clone(), node.redis_manager("redis", TIMEOUT), HOST_CLOCK);
+    let worker = own::worker(KEY, lock, async |_, _| sleep(2 * SECOND).await).lease(LEASE);
+    let sale = Scenario::redis().but(|s| s.lock = worker.into());
+    sale.with_faults([Fault::pause(Who::Holder).lasting(3 * SECOND)])
+        .sweep(0..1)
+        .must_find(ViolationKind::TwoHolders);
+}

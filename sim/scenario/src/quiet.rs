@@ -2,6 +2,7 @@
 //! their place.
 
 use std::cell::{Cell, RefCell};
+use std::io::{self, Write as _};
 use std::panic;
 use std::sync::Once;
 use std::thread;
@@ -11,7 +12,9 @@ use crate::world::logging;
 thread_local! {
     /// Whether this thread's panics are findings.
     static QUIET: Cell<bool> = const { Cell::new(false) };
-    /// Where the last of them was.
+    /// Whether this thread runs a user's check of a claim.
+    static IN_CLAIM: Cell<bool> = const { Cell::new(false) };
+    /// Where the last of these panics was.
     static PLACE: RefCell<Option<String>> = const { RefCell::new(None) };
 }
 
@@ -60,4 +63,27 @@ pub fn apart<T: Send>(run: impl FnOnce() -> T + Send) -> thread::Result<T> {
         PLACE.set(place);
     }
     Ok(result)
+}
+
+/// Writes a line with the name of a test to standard error, also if the test passes.
+pub fn say_for(test: &thread::Thread, line: &str) {
+    let test = test.name().map(|name| format!("{name}: ")).unwrap_or_default();
+    // The test harness would hold back the output of `eprintln!`.
+    let _ = io::stderr().write_all(format!("{test}{line}\n").as_bytes());
+}
+
+/// Runs a user's check of a claim, and catches its panic.
+///
+/// # Errors
+///
+/// Returns the panic's payload.
+pub fn in_claim<T>(check: impl FnOnce() -> T) -> thread::Result<T> {
+    let was_in_claim = IN_CLAIM.replace(true);
+    let result = panic::catch_unwind(panic::AssertUnwindSafe(check));
+    IN_CLAIM.set(was_in_claim);
+    result
+}
+
+pub(crate) fn is_in_claim() -> bool {
+    IN_CLAIM.get()
 }

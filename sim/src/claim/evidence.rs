@@ -8,7 +8,7 @@ use fencepost_models::note::Note;
 
 use super::possible::is_of_shop;
 use crate::judge::{Books, ViolationKind};
-use crate::scenario::Scenario;
+use crate::scenario::{Outcome, Scenario};
 use crate::world::history::{Event, History};
 use crate::writing::words;
 
@@ -35,6 +35,8 @@ struct Runs {
     with_danger: u64,
     /// A fault began before the clients were done with the lock.
     with_fault_in_time: u64,
+    /// See [`Outcome::why_all_refused`].
+    why_refused: Option<&'static str>,
 }
 
 impl Evidence {
@@ -69,6 +71,9 @@ impl Evidence {
 
         let mut runs = self.counts();
         runs.all += 1;
+        if refuses && books.sold == 0 {
+            runs.why_refused = runs.why_refused.or_else(|| Outcome::why_all_refused(history));
+        }
         runs.with_two_locks += u64::from(has_two_locks);
         runs.with_grant += has(|it| matches!(it, Note::Acquired { .. }));
         runs.with_token += has(|it| matches!(it, Note::Acquired { token: Some(_), .. }));
@@ -89,8 +94,10 @@ impl Evidence {
             ViolationKind::Own(_) => return None,
             _ if has_lock && runs.with_grant == 0 => "no client got the lock in any run",
             _ if has_lock && runs.with_sale == 0 && runs.with_refusal > 0 => {
-                "no run sold anything, because the store refused the requests. The store checks tokens, so the lock \
-                 must return one with each grant (`OwnLock::token`)"
+                let why = runs.why_refused.unwrap_or("The store checks tokens, so the lock must return one with each grant (`OwnLock::token`)");
+                return Some(format!(
+                    "no run sold anything, because the store refused the requests. {why}"
+                ));
             }
             _ if is_of_shop(kind) && runs.with_sale == 0 => "no client bought anything in any run",
             ViolationKind::TokenRegression if runs.with_token == 0 => "no grant had a token",

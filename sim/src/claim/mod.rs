@@ -11,7 +11,8 @@
 //! fenced.search(Faults::all()).must_find(ViolationKind::Oversell);
 //! ```
 //!
-//! A run of a sweep goes on after its duration while a stale holder or its write is waiting.
+//! A run of a sweep goes on after its duration while a stale holder or its write is waiting. If all seeds pass,
+//! the sweep tries each written pause again at the end of the work, where the two add up, and just before a renewal.
 //!
 //! If a run breaks a claim, the test names its seed at once, and then panics. The message has the steps of the
 //! smallest run that fails in the same way, and the command that replays the failure with `cargo test` or
@@ -28,6 +29,7 @@
 //!
 //! [`Sweep::must_find`] tries its own seeds first, because the variable may be meant for another claim.
 
+mod doubts;
 mod evidence;
 mod failing;
 mod fired;
@@ -45,7 +47,8 @@ mod target;
 
 use std::borrow::Borrow;
 use std::ops::Range;
-use std::panic::{AssertUnwindSafe, catch_unwind};
+
+use fencepost_scenario::quiet;
 
 use self::failing::Origin;
 use self::fired::Fired;
@@ -70,7 +73,7 @@ pub trait Claims {
     where
         Self: Into<Scenario>,
     {
-        Search { scenario: self.into(), faults }
+        Search { scenario: self.into().with_fixed_duration(None), faults }
     }
 
     /// Returns the steps of one run of this scenario, for `insta::assert_snapshot!`. They lead to the worst violation,
@@ -150,7 +153,7 @@ impl Found {
             failing::smallest(&shrunk, self.origin),
         );
         let Shrunk { scenario, outcome, kind, .. } = shrunk;
-        Self { scenario, outcome, kind, origin: self.origin }
+        Self { scenario: scenario.with_fixed_duration(None), outcome, kind, origin: self.origin }
     }
 
     /// Returns the seed, and the steps that lead to the violation. Pass it to `insta::assert_snapshot!` to
@@ -209,31 +212,37 @@ impl Sweep {
     pub fn must_find(self, kind: impl Into<ViolationKind>) -> Found {
         let kind = kind.into();
         possible::require(&self.scenario, kind);
-        let scenario = self.scenario.judged_for(Some(kind));
-        let fired = Fired::of(&scenario);
+        let scenario = self.scenario.with_fixed_duration(Some(kind)).judged_for(Some(kind));
+        let fired = Fired::of(&scenario, Some(kind));
         show_if_replayed(&scenario, &self.seeds, Some(kind));
         let (sought, is_replay) = (Sought::Violation(kind), self.seeds.is_replay());
-        let mut found = first(&scenario, &self.own, &fired, sought, is_replay);
+        let mut found = first_at_any_moment(&scenario, &self.own, &fired, sought, is_replay);
         let mut seeds = self.own.to_string();
         if found.is_none() && self.seeds != self.own {
-            found = first(&scenario, &self.seeds, &fired, sought, is_replay);
+            found = first_at_any_moment(&scenario, &self.seeds, &fired, sought, is_replay);
             seeds = format!("{seeds} and {}", self.seeds);
         }
         let Some(Ran { scenario, outcome, .. }) = found else {
-            let unjudged = fired.never_judged(kind).map(|reason| reason + "\n");
+            let unjudged = fired
+                .never_judged(kind)
+                .or_else(|| fired.doubts.of_clocks()?.err())
+                .or_else(|| fired.doubts.of_short_work())
+                .map(|reason| reason + "\n");
             panic!(
                 "{kind} must be found, but none of the seeds {seeds} of \"{}\" shows it\n{}{fired}",
                 scenario.title,
                 unjudged.unwrap_or_default(),
             );
         };
+        let scenario = scenario.with_fixed_duration(None);
         Found { origin: Origin::Seed(outcome.run.seed), scenario, outcome, kind }
     }
 
     /// Claims that no run shows the violation. `kind` is a [`ViolationKind`], or an [`Invariant`]
     /// of the scenario or its name.
     ///
-    /// Prints how many runs had two holders. Warns on standard error if almost no run came close to the violation.
+    /// Prints how many runs had two holders. Warns on standard error if almost no run came close to the violation,
+    /// or if only the short work saved the lock.
     ///
     /// ```
     /// use fencepost::claim::Claims as _;
@@ -262,6 +271,7 @@ impl Sweep {
     /// * The claim is about [`ViolationKind::TornRead`], and the scenario has no readers.
     /// * A declared fault or a kind of random fault took effect in no run.
     /// * No run could have shown the violation.
+    /// * A fault changes a client's clock, and your own lock sends the time of `SystemTime::now()`.
     /// * In no run was a client granted the lock, or the store refused every order for its token.
     ///   Claims about an [`Invariant`] do not check this.
     ///
@@ -298,7 +308,7 @@ impl Sweep {
     /// * The range of seeds is empty, or a run fails with an error.
     #[track_caller]
     pub fn must_hold(self, law: &str, check: impl Fn(&Outcome) -> Result<(), String> + Sync) {
-        let breaks = |outcome: &Outcome| match catch_unwind(AssertUnwindSafe(|| check(outcome))) {
+        let breaks = |outcome: &Outcome| match quiet::in_claim(|| check(outcome)) {
             Ok(result) => result.err(),
             Err(_) => Some("the check panics".to_owned()),
         };
@@ -308,12 +318,13 @@ impl Sweep {
     #[track_caller]
     fn must_hold_of_all(self, claim: &str, sought: Sought<'_>) {
         let about = sought.kind();
-        let (scenario, seeds) = (self.scenario.judged_for(about), self.seeds);
-        let mut fired = Fired::of(&scenario);
+        let (scenario, seeds) =
+            (self.scenario.with_fixed_duration(about).judged_for(about), self.seeds);
+        let mut fired = Fired::of(&scenario, about);
         fired.is_sample = self.is_sample;
         let title = &scenario.title;
         show_if_replayed(&scenario, &seeds, about);
-        let failed = first(&scenario, &seeds, &fired, sought, seeds.is_replay());
+        let failed = first_at_any_moment(&scenario, &seeds, &fired, sought, seeds.is_replay());
         if let Some(Ran { scenario, outcome, finding: Some(wrong) }) = failed {
             let seed = outcome.run.seed;
             if let Some(kind) = about {
@@ -322,7 +333,11 @@ impl Sweep {
             let steps = failing::explain(&scenario, &outcome, None, Origin::Seed(seed));
             panic!("{claim}, but seed {seed} of \"{title}\" breaks it: {wrong}\n\n{steps}");
         }
-        if let Some(reason) = fired.says_nothing(&scenario, about, seeds.is_replay()) {
+        let of_clocks = fired.doubts.of_clocks();
+        if let Some(reason) = fired
+            .says_nothing(&scenario, about, seeds.is_replay())
+            .or_else(|| of_clocks.clone()?.err())
+        {
             panic!(
                 "the claim \"{claim}\" about \"{title}\" under the seeds {seeds} proves nothing: {reason}"
             );
@@ -332,16 +347,57 @@ impl Sweep {
             about.map_or("failure", ViolationKind::as_str),
             fired.evidence
         );
+        let of_work = fired.doubts.of_short_work();
+        of_clocks.iter().flatten().chain(&of_work).for_each(|it| progress::say(it));
         if let Seeds::Replay(seed) = seeds {
             progress::say(&format!(
                 "warning: only seed {seed} has run, because an environment variable names it."
             ));
-        } else if let Some(kind) = about
+        } else if let Some(kind) = about.filter(|_| of_work.is_none())
             && let Some(warning) = fired.evidence.warning(&scenario, kind)
         {
             progress::say(&warning);
         }
     }
+}
+
+/// Returns the first run with a finding. The later pauses come after all seeds, so they hide no failure of the written ones.
+#[track_caller]
+fn first_at_any_moment(
+    scenario: &Scenario,
+    seeds: &Seeds,
+    fired: &Fired,
+    sought: Sought<'_>,
+    is_muted: bool,
+) -> Option<Ran> {
+    if let Some(ran) = first(scenario, seeds, fired, sought, is_muted) {
+        return Some(ran);
+    }
+    // A user's check can rely on the written times. So it gets only the runs with a new violation.
+    let rejects_worse = |outcome: &Outcome| match sought {
+        Sought::Rejected(rejects) if fired.doubts.is_worse(outcome) => rejects(outcome),
+        _ => None,
+    };
+    let sought = sought.kind().map_or(Sought::Rejected(&rejects_worse), Sought::Violation);
+    // The runs with pauses at the end of the work show the renewals for the second round.
+    for is_at_end in [true, false] {
+        for (later, range) in fired.doubts.take_later_pauses() {
+            fired.begin_range();
+            fired.doubts.follow(is_at_end.then_some(&later));
+            let some =
+                if range.is_empty() { Seeds::Replay(range.start) } else { Seeds::Range(range) };
+            if let Some(ran) = first(&later, &some, fired, sought, is_muted) {
+                println!(
+                    "seed {}: {}, the lock fails.",
+                    ran.outcome.run.seed,
+                    later.moved_since(scenario)
+                );
+                show_if_replayed(&later, seeds, sought.kind());
+                return Some(ran);
+            }
+        }
+    }
+    None
 }
 
 #[cfg(test)]

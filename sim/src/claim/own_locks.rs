@@ -346,3 +346,12 @@ fn a_users_assert_fails_a_claim_with_its_place_and_is_shrunk() {
 fn a_claim_about_the_shop_fails_if_the_clients_do_other_work() {
     asserting(false).sweep(0..3).must_never(Oversell);
 }
+
+#[test]
+#[should_panic(expected = "write `#[test] fn` in place of `#[madsim::test] async fn`")]
+fn a_run_and_a_claim_inside_madsim_say_what_to_write() {
+    madsim::runtime::Runtime::new().block_on(async {
+        assert!(sale().run(0).unwrap_err().to_string().contains("write `#[test] fn`"));
+        sale().sweep(0..1).must_never(TwoHolders);
+    });
+}

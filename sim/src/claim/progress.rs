@@ -1,9 +1,12 @@
 //! The lines that `cargo test` shows while a test runs.
 
-use std::io::{self, Write as _};
 use std::sync::mpsc::{self, RecvTimeoutError};
-use std::thread::{self, Thread};
+use std::thread;
 use std::time::Duration;
+
+use fencepost_scenario::quiet::say_for;
+
+use crate::world::why_no_threads;
 
 /// The first line comes after this time, each further one after twice the time of the one before it.
 const FIRST_PAUSE: Duration = Duration::from_secs(3);
@@ -13,14 +16,12 @@ pub fn say(line: &str) {
     say_for(&thread::current(), line);
 }
 
-fn say_for(test: &Thread, line: &str) {
-    let test = test.name().map(|name| format!("{name}: ")).unwrap_or_default();
-    // The test harness would hold back the output of `eprintln!`.
-    let _ = io::stderr().write_all(format!("{test}{line}\n").as_bytes());
-}
-
 /// Runs `work`. Until it ends, writes a line from `so_far` to standard error from time to time.
+#[track_caller]
 pub fn reporting<T>(so_far: impl Fn() -> String + Send, work: impl FnOnce() -> T) -> T {
+    if let Some(advice) = why_no_threads() {
+        panic!("{advice}");
+    }
     let (working, done) = mpsc::channel::<()>();
     let test = thread::current();
     thread::scope(|scope| {

@@ -4,13 +4,14 @@ use std::time::Duration;
 
 use fencepost_search::{Limits, Ran};
 
+use super::doubts::Doubts;
 use super::evidence::Evidence;
 use super::failing::{self, Origin};
 use super::{Found, possible, progress, seeds};
 use crate::check::Assumed;
 use crate::check::first_failure::first_failure;
 use crate::judge::ViolationKind;
-use crate::scenario::{Outcome, Scenario};
+use crate::scenario::{Outcome, Recipe, Scenario};
 
 /// The faults of a [`Search`]. The search also adds up the faults that have a limit. A limit of zero leaves its fault out.
 ///
@@ -83,13 +84,19 @@ impl Search {
     pub fn must_find(self, kind: impl Into<ViolationKind>) -> Found {
         let (kind, evidence) = (kind.into(), Evidence::default());
         possible::require(&self.scenario, kind);
-        let Some((scenario, outcome)) = self.first(kind, &evidence) else {
+        let Some((scenario, outcome)) = self.first(kind, &evidence, None) else {
+            self.check_clocks(kind);
             let title = &self.scenario.title;
             panic!(
                 "{kind} must be found, but the search of \"{title}\" does not show it in {evidence}"
             );
         };
-        Found { scenario, outcome, kind, origin: Origin::Search }
+        Found {
+            scenario: scenario.with_fixed_duration(None),
+            outcome,
+            kind,
+            origin: Origin::Search,
+        }
     }
 
     /// Claims that no run shows the violation. Prints how many runs had two holders.
@@ -98,22 +105,45 @@ impl Search {
     ///
     /// * A run shows the violation, or your own code panics.
     /// * No run could have shown it, or a part of the search has no verdict.
+    /// * The faults have clock steps, and your own lock sends the time of `SystemTime::now()`.
     /// * The scenario has `faults` of its own.
     #[track_caller]
     pub fn must_never(self, kind: impl Into<ViolationKind>) {
         let (kind, evidence) = (kind.into(), Evidence::default());
         possible::require_for_never(&self.scenario, kind);
-        if let Some((scenario, outcome)) = self.first(kind, &evidence) {
+        let doubts = Doubts::of_search(&self.scenario, kind);
+        if let Some((scenario, outcome)) = self.first(kind, &evidence, Some(&doubts)) {
             failing::violation(&scenario, &outcome, kind, Origin::Search);
         }
         if let Some(reason) = evidence.never_used(&self.scenario, kind) {
             possible::proves_nothing(kind, &reason);
         }
+        self.check_clocks(kind);
         println!("\"{}\": no {kind} in {evidence}", self.scenario.title);
+        if let Some(warning) = doubts.of_short_work() {
+            progress::say(&warning);
+        }
     }
 
     #[track_caller]
-    fn first(&self, kind: ViolationKind, evidence: &Evidence) -> Option<(Scenario, Outcome)> {
+    fn check_clocks(&self, kind: ViolationKind) {
+        if matches!(self.scenario.lock, Recipe::Own(_))
+            && self.faults.0.sizes.clock != Some(Duration::ZERO)
+        {
+            match self.scenario.clone().but(Scenario::draw_no_faults).std_clock_warning(0) {
+                Ok(warning) => progress::say(&warning),
+                Err(reason) => possible::proves_nothing(kind, &reason),
+            }
+        }
+    }
+
+    #[track_caller]
+    fn first(
+        &self,
+        kind: ViolationKind,
+        evidence: &Evidence,
+        doubts: Option<&Doubts>,
+    ) -> Option<(Scenario, Outcome)> {
         let Self { scenario, faults } = self;
         assert!(
             scenario.faults.is_empty(),
@@ -125,7 +155,13 @@ impl Search {
                 "{variable} has no effect on a search, which chooses its own seeds"
             ));
         }
-        let note = |ran: &Ran| evidence.note(&ran.history, &ran.kinds);
+        let note = |ran: &Ran, of_run: &dyn Fn() -> Option<Scenario>| {
+            evidence.note(&ran.history, &ran.kinds);
+            if let Some(doubts) = doubts.filter(|_| !ran.kinds.contains(&ViolationKind::TwoHolders))
+            {
+                doubts.note_escape(&ran.history, of_run);
+            }
+        };
         let so_far = || format!("the search has made {} runs", evidence.runs());
         match progress::reporting(so_far, || first_failure(scenario, kind, &faults.0, &note)) {
             Ok(Some((scenario, outcome))) if outcome.verdict.first(Scenario::PANIC).is_some() => {

@@ -32,6 +32,8 @@ pub enum Untested {
     TooShort,
     /// An older fencepost wrote the report. It did not count whether the runs sold anything.
     SalesNotCounted,
+    /// In each run, clients wait in vain for the lock from a fault until the end.
+    Blocked,
 }
 
 impl Untested {
@@ -49,6 +51,9 @@ impl Untested {
             Self::NoRival => "Raise `shop.buyers`, or lower `shop.rivals_after`.",
             Self::TooShort => "Raise `duration`.",
             Self::SalesNotCounted => "An older fencepost wrote it. Run the hunt again.",
+            Self::Blocked => {
+                "Give each fault an end and raise `duration`, or set `judge.max_wait`."
+            }
         }
     }
 
@@ -62,6 +67,7 @@ impl Untested {
             Self::NoRival => "no rival asked for the lock",
             Self::TooShort => "the time ended before a late write or a deadlock could show",
             Self::SalesNotCounted => "the report does not say whether anything was sold",
+            Self::Blocked => "the clients waited in vain for the lock from a fault until the end",
         }
     }
 }
@@ -81,12 +87,15 @@ pub struct Evidence {
     pub fenced_off: u64,
     /// Whether the lease is at least as long as the time that the buyers have.
     pub lease_outlasts_run: bool,
+    /// Whether the scenario's own faults have blocked a run until its end. That run was not long enough.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_blocked: bool,
 }
 
 impl Evidence {
     /// Returns the evidence of no run.
     pub fn before(scenario: &Scenario) -> Self {
-        let open: Duration = scenario.duration.saturating_sub(scenario.opens_after());
+        let open: Duration = scenario.current_duration().saturating_sub(scenario.opens_after());
         let lease_outlasts_run = scenario.granted_lease().is_some_and(|lease| lease >= open);
         let is_alone = u32::from(scenario.shop.buyers) <= scenario.lock.permits()
             || scenario.shop.lock_use.rivals_after >= open;
@@ -107,14 +116,18 @@ impl Evidence {
             || declared.clone().any(|it| {
                 let began = it.began_at.map(|at| at.saturating_since(SimTime::default()));
                 began.is_some_and(|began| {
-                    delays_beyond(&it.fault, scenario.duration.saturating_sub(began))
+                    delays_beyond(&it.fault, scenario.current_duration().saturating_sub(began))
                 })
             });
         // The judge needs a long time without faults to call a wait a deadlock.
         let hides_deadlock = scenario.shop.lock_use.second_lock == SecondLock::OppositeOrder
             && outcome.verdict.why_unjudged(ViolationKind::Deadlock).is_some();
+        let is_blocked = !scenario.faults.is_empty()
+            && outcome.verdict.violations.is_empty()
+            && outcome.ends_blocked();
         Self {
-            seeds_long_enough: u64::from(!hides_write && !hides_deadlock),
+            is_blocked,
+            seeds_long_enough: u64::from(!hides_write && !hides_deadlock && !is_blocked),
             seeds_with_sales: u64::from(books.sold > 0 || works_elsewhere),
             seeds_with_all_faults: u64::from(declared.all(|fault| fault.fired)),
             fenced_off: books.fenced_off,
@@ -131,6 +144,7 @@ impl Evidence {
                 .saturating_add(more.seeds_with_all_faults),
             seeds_long_enough: self.seeds_long_enough.saturating_add(more.seeds_long_enough),
             lacks_rival: self.lacks_rival || more.lacks_rival,
+            is_blocked: self.is_blocked || more.is_blocked,
             fenced_off: self.fenced_off.saturating_add(more.fenced_off),
             lease_outlasts_run: self.lease_outlasts_run || more.lease_outlasts_run,
         }
@@ -145,6 +159,7 @@ impl Evidence {
             .or(when(self.seeds_with_all_faults == 0, Untested::FaultNeverFired))
             .or(when(self.lease_outlasts_run, Untested::NoLeaseCouldEnd))
             .or(when(self.lacks_rival, Untested::NoRival))
+            .or(when(self.seeds_long_enough == 0 && self.is_blocked, Untested::Blocked))
             .or(when(self.seeds_long_enough == 0, Untested::TooShort))
     }
 }
@@ -153,6 +168,11 @@ impl Evidence {
 pub fn delays_beyond(fault: &Fault, time: Duration) -> bool {
     matches!(fault.action, Action::Pause { .. } | Action::HoldMessage { .. })
         && fault.length.is_some_and(|length| length >= time)
+}
+
+/// The words with which the verdict on a run without violations begins.
+pub fn no_violation(outcome: &Outcome) -> &'static str {
+    if outcome.ends_blocked() { "no data was lost" } else { "nothing was wrong" }
 }
 
 /// The words with which the verdict on an overlap begins.
@@ -192,5 +212,5 @@ pub fn untested_by(scenario: &Scenario, outcome: &Outcome) -> Option<Untested> {
         (evidence.lease_outlasts_run, evidence.lacks_rival) = (false, false);
         evidence.seeds_long_enough = 1;
     }
-    evidence.untested(idle)
+    evidence.untested(idle).or_else(|| outcome.ends_blocked().then_some(Untested::Blocked))
 }

@@ -45,6 +45,7 @@ pub fn run(running: &mut Running, steps: &mut Steps<'_>) -> Result<(), LimitReac
     let span = logging::run_span(running.seed);
     let run = async {
         if running.nodes.iter().any(Node::is_foreign) {
+            TimeHandle::current().advance(running.gate.ahead);
             let outcome = running.run_beside_tasks(steps).await;
             running.end_foreign_tasks();
             return outcome;
@@ -70,6 +71,14 @@ pub fn run(running: &mut Running, steps: &mut Steps<'_>) -> Result<(), LimitReac
         resume_unwind(panic);
     }
     outcome
+}
+
+/// Says what to do if the caller is inside a runtime of madsim, which forbids the threads of runs and claims.
+#[doc(hidden)]
+pub fn why_no_threads() -> Option<&'static str> {
+    (Handle::try_current().is_ok() && std::env::var_os("MADSIM_ALLOW_SYSTEM_THREAD").is_none()).then_some(
+        "fencepost starts a madsim runtime for each run, so write `#[test] fn` in place of `#[madsim::test] async fn`",
+    )
 }
 
 type ForeignTask = Pin<Box<dyn Future<Output = ()>>>;
@@ -154,6 +163,8 @@ const TURN: Duration = Duration::from_micros(1);
 /// the numbers of new connections from one counter.
 #[derive(Default)]
 pub struct Gate {
+    /// The time on madsim's clock at which the run starts.
+    ahead: Duration,
     knocked: Cell<bool>,
     loop_waker: RefCell<Option<Waker>>,
     /// The processes whose tasks the loop has woken and that have yet to have their turn, with the
@@ -165,6 +176,14 @@ pub struct Gate {
 }
 
 impl Gate {
+    pub fn new(ahead: Duration) -> Self {
+        Self { ahead, ..Self::default() }
+    }
+
+    fn now(&self) -> SimTime {
+        SimTime::after(TimeHandle::current().elapsed().saturating_sub(self.ahead))
+    }
+
     fn knock(&self) {
         self.knocked.set(true);
         if let Some(waker) = self.loop_waker.borrow_mut().take() {
@@ -186,7 +205,7 @@ impl Gate {
     /// their turn, or until one of them wants something of the world. True in the last case.
     async fn wait_until(&self, at: SimTime) -> bool {
         if !self.woken.borrow().is_empty() {
-            let turn = SimTime::after(TimeHandle::current().elapsed() + TURN);
+            let turn = self.now() + TURN;
             if self.sleep_until(turn).await {
                 return true;
             }
@@ -197,7 +216,7 @@ impl Gate {
 
     async fn sleep_until(&self, at: SimTime) -> bool {
         let time = TimeHandle::current();
-        let start = time.now_instant() - time.elapsed();
+        let start = time.now_instant() - time.elapsed() + self.ahead;
         // `sleep` itself never waits for less than a millisecond; a reset deadline is exact.
         let mut sleep = Box::pin(time.sleep(Duration::ZERO));
         sleep.as_mut().reset(start + at.elapsed());
@@ -245,8 +264,7 @@ impl Watcher {
 
 impl Outside for Watcher {
     fn clock(&self) -> LocalClock {
-        let elapsed = TimeHandle::current().elapsed();
-        self.clock.get().read(SimTime::after(elapsed))
+        self.clock.get().read(self.gate.now())
     }
 
     fn next_connection(&self) -> ConnectionId {
@@ -268,12 +286,12 @@ impl Outside for Watcher {
 impl Running {
     /// Runs every event of all steps, and the foreign tasks between the events.
     async fn run_beside_tasks(&mut self, steps: &mut Steps<'_>) -> Result<(), LimitReached> {
-        let (time, limit) = (TimeHandle::current(), SimTime::after(steps.limit));
+        let limit = SimTime::after(steps.limit);
         loop {
             let next = self.next_at();
             // The loop does not wake at the end of a step, because each poll changes madsim's random numbers.
             let has_knocked = self.gate.clone().wait_until(next.min(limit)).await;
-            let now = if has_knocked { SimTime::after(time.elapsed()) } else { next };
+            let now = if has_knocked { self.gate.now() } else { next };
             while now > steps.end() {
                 if !steps.go_on(&self.kernel.history) {
                     // A panic after the end is no part of the run.

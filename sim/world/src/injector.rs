@@ -25,7 +25,9 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use fencepost_core::machine::NodeId;
-use fencepost_faults::{Action, Fault, FaultClass, HOLDER, MASTER, Plan, REQUESTER, REST, Start};
+use fencepost_faults::{
+    Action, BEFORE_REPLICATION, Fault, FaultClass, HOLDER, MASTER, Plan, REQUESTER, REST, Start,
+};
 
 use super::clients::holder;
 use super::history::{FaultId, History, RecordId};
@@ -86,6 +88,8 @@ pub struct Armed {
     pub fault: Fault,
     pub nodes: Vec<NodeId>,
     pub links: Vec<LinkId>,
+    /// The links from a master to its replicas that are cut for [`BEFORE_REPLICATION`].
+    pub replication: Vec<LinkId>,
     pub began_at: Option<SimTime>,
     /// The record of the fault's begin, which is the cause of its effects.
     pub record: Option<RecordId>,
@@ -111,6 +115,8 @@ pub struct Injector {
     pub faults: Vec<Armed>,
     /// The server that has the lock when the run begins, if a single server has it.
     pub first_master: Option<NodeId>,
+    /// Whether a fault has the event [`BEFORE_REPLICATION`].
+    pub watches_replication: bool,
     /// How many triggers are still to be pulled.
     waiting: usize,
 }
@@ -120,7 +126,10 @@ impl Injector {
         let faults: Result<Vec<_>, _> = plan.iter().map(|fault| arm(fault, names)).collect();
         let faults = faults?;
         let waiting = faults.iter().filter(|fault| fault.waiting_for.is_some()).count();
-        Ok(Self { faults, first_master: None, waiting })
+        let watches_replication = plan
+            .iter()
+            .any(|it| matches!(&it.start, Start::When(it) if it.event == BEFORE_REPLICATION));
+        Ok(Self { faults, first_master: None, watches_replication, waiting })
     }
 
     /// Returns the faults that begin at a fixed time.
@@ -286,6 +295,7 @@ fn arm(fault: &Fault, names: &[String]) -> Result<Armed, UnknownNode> {
         fault: fault.clone(),
         nodes,
         links,
+        replication: Vec::new(),
         began_at: None,
         record: None,
         fired: false,

@@ -46,7 +46,7 @@ pub fn master(history: &History, first: NodeId) -> NodeId {
     master
 }
 
-fn is_asked_by_client(history: &History, record: &Record) -> bool {
+pub fn is_asked_by_client(history: &History, record: &Record) -> bool {
     let sender = history.brought_by(record).map(|message| history.message(message).from);
     sender.and_then(|sender| history.role(sender)) == Some(Role::Client)
 }

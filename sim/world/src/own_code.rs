@@ -39,6 +39,12 @@ impl Steps<'_> {
 }
 
 impl World {
+    /// Lets the clocks of `std` show a later time from the start. That changes the run only if the user's code reads them.
+    #[doc(hidden)]
+    pub const fn set_std_clock_ahead(&mut self, by: Duration) {
+        self.std_clock_ahead = by;
+    }
+
     /// The same as [`World::run_in_steps`], without its short cuts. The world may have foreign processes.
     #[doc(hidden)]
     pub fn run_own_code_in_steps(self, next: Next<'_>) -> Result<Run, RunError> {

@@ -353,6 +353,9 @@ impl Running {
                     }
                 }
                 kernel.history.push_note(kernel.now, *cause, id, note);
+                if injector.watches_replication {
+                    self.watch_for_replication(id, *cause);
+                }
             }
         }
     }

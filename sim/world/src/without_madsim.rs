@@ -6,6 +6,7 @@ use std::convert::Infallible;
 use std::future::Future;
 use std::pin::Pin;
 use std::rc::Rc;
+use std::time::Duration;
 
 use fencepost_core::machine::{Boot, Machine, NodeId};
 use fencepost_core::process::Host;
@@ -30,6 +31,12 @@ pub fn run(running: &mut Running, steps: &mut Steps<'_>) -> Result<(), LimitReac
             return Ok(());
         }
     }
+}
+
+/// Only madsim forbids threads.
+#[doc(hidden)]
+pub const fn why_no_threads() -> Option<&'static str> {
+    None
 }
 
 /// An async process, which cannot exist in this build.
@@ -64,6 +71,10 @@ pub struct Gate {
 }
 
 impl Gate {
+    pub fn new(_: Duration) -> Self {
+        Self::default()
+    }
+
     /// Does nothing, since there are no tasks.
     pub fn has_woken(&self, _: NodeId, _: RecordId) {}
 }

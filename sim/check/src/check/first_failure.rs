@@ -20,7 +20,10 @@ use crate::world::history::History;
 /// A user's tasks send a message within this time after they wake: each poll takes madsim up to 100 ns.
 const TASKS_TAKE: Duration = Duration::from_micros(5);
 
-/// Returns the first run that shows the violation or panics. `note` gets each run.
+/// Gets each run, and a function that returns its scenario.
+pub type OnRun<'n> = &'n (dyn Fn(&Ran, &dyn Fn() -> Option<Scenario>) + Sync);
+
+/// Returns the first run that shows the violation or panics.
 ///
 /// # Errors
 ///
@@ -29,7 +32,7 @@ pub fn first_failure(
     scenario: &Scenario,
     kind: ViolationKind,
     limits: &Limits,
-    note: &(dyn Fn(&Ran) + Sync),
+    note: OnRun<'_>,
 ) -> Result<Option<(Scenario, Outcome)>, String> {
     let FaultLimits { pause, cut, clock, late_write, .. } = limits.sizes;
     if let Some(limit) = pause.max(cut).max(clock).max(late_write).filter(|it| *it > LONGEST_TIME) {
@@ -70,7 +73,7 @@ struct Sought<'s> {
     simulated: Simulated<'s>,
     kind: ViolationKind,
     has_tasks: bool,
-    note: &'s (dyn Fn(&Ran) + Sync),
+    note: OnRun<'s>,
     failed: Mutex<Vec<(Scenario, Outcome)>>,
 }
 
@@ -108,8 +111,8 @@ impl Sought<'_> {
     /// Tells the search that a run has lost data if and only if it fails. Overlaps stay, because they guide the search.
     fn judge(&self, experiment: Experiment, ran: Result<Ran, String>) -> Result<Ran, String> {
         let mut ran = ran.or_else(|why| self.confirm(&experiment).and(Err(why)))?;
-        (self.note)(&ran);
         let experiment = Experiment { duration: ran.history.end().elapsed(), ..experiment };
+        (self.note)(&ran, &|| self.simulated.scenario(&experiment).ok());
         let fails = ran.kinds.contains(&self.kind) && self.confirm(&experiment)?;
         ran.kinds.retain(|kind| Level::of([*kind]) == Level::Overlaps);
         ran.kinds.extend(fails.then_some(ViolationKind::Oversell));

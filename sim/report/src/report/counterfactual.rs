@@ -185,7 +185,7 @@ fn verdict<W: Write>(painter: &mut Painter<'_, W>, compared: &Compared) -> fmt::
     let (level, books) = (crate::hunt::level_of(scenario, changed), &changed.verdict.books);
     let mut said = match (gone.is_empty(), new.is_empty()) {
         (true, true) if changed.verdict.violations.is_empty() => {
-            "nothing was wrong in either run".to_owned()
+            format!("{} in either run", fencepost_timeline::evidence::no_violation(changed))
         }
         (true, true) => {
             format!("no difference: both runs show {}", words::kinds(&changed.verdict.kinds()))

@@ -225,7 +225,10 @@ impl HuntReport {
     pub(crate) fn with_news(&self, found: &str) -> String {
         let evidence = self.evidence.filter(|_| self.level() == Level::Overlaps);
         match evidence.map(|evidence| (evidence, evidence.untested(None))) {
-            Some((_, Some(why @ (Untested::NothingSold | Untested::TooShort)))) => {
+            Some((
+                _,
+                Some(why @ (Untested::NothingSold | Untested::TooShort | Untested::Blocked)),
+            )) => {
                 format!("{}; {found}", why.in_words())
             }
             Some((evidence, _)) if self.failed_seeds == 0 => {

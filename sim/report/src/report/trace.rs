@@ -132,6 +132,9 @@ fn is_repetition(state: &State<'_>, record: &Record, said: &Sentence) -> bool {
 
 fn close(outcome: &Outcome, lines: &mut Lines) {
     lines.push(&match outcome.verdict.kinds() {
+        kinds if kinds.is_empty() && outcome.ends_blocked() => {
+            crate::hunt::Untested::Blocked.in_words().to_owned()
+        }
         kinds if kinds.is_empty() => "nothing was wrong".to_owned(),
         kinds => format!("violated: {}", words::kinds(&kinds)),
     });

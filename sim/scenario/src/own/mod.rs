@@ -92,7 +92,8 @@
 //! * Write `biased;` into each `select!`. Without it, tokio chooses the first branch with random
 //!   numbers that no seed repeats, and [`determinism::check`](crate::determinism::check) fails.
 //! * Measure a lease with the node's own clocks, [`Host::wall`] and [`Host::mono`]. Faults can make
-//!   them wrong.
+//!   them wrong. No fault reaches `SystemTime::now()` or `Instant::now()`.
+//! * Write `#[test]`, and not `#[madsim::test]`. Each run has its own runtime.
 //! * Keep nothing outside the run: no statics, no threads, no real files. A run may be repeated on
 //!   any thread.
 //!

@@ -23,7 +23,7 @@ use crate::judge::{Level, Verdict, Violation, ViolationKind, judge};
 use crate::own::{Node, OwnRecipe};
 use crate::quiet;
 use crate::world::history::{History, RecordId};
-use crate::world::{Fork, LinkId, Run, RunError, Skips, World, logging};
+use crate::world::{Fork, LinkId, Run, RunError, Skips, World, logging, why_no_threads};
 
 /// Why a scenario could not be run.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -92,6 +92,14 @@ pub enum Failure {
         /// The names of all events.
         known: String,
     },
+    /// A fault begins before the replication, but no server replies before its replicas have the lock.
+    #[error(
+        "`{fault}` needs a master with asynchronous replicas, such as that of `Scenario::sentinel()`"
+    )]
+    NoReplicas {
+        /// The fault, as text.
+        fault: String,
+    },
 }
 
 impl Scenario {
@@ -102,7 +110,7 @@ impl Scenario {
     /// The parts of the scenario do not fit together, the run reached a limit, or some code
     /// panicked.
     pub fn run(&self, seed: u64) -> Result<Outcome, Failure> {
-        self.attempt(seed, || self.judged(self.world(seed)?))
+        self.attempt(seed, || Ok(self.judged(self.world(seed)?)?.with_scenario(self)))
     }
 
     /// Runs the scenario under a seed for its verdict alone. The history can end before that of
@@ -156,7 +164,7 @@ impl Scenario {
         quiet::install();
         self.attempt(seed, || {
             let (world, plan) = self.world(seed)?;
-            let (ran, place) = quiet::quietly(|| world.run_until_panic(self.duration));
+            let (ran, place) = quiet::quietly(|| world.run_until_panic(self.current_duration()));
             let (run, panic) = ran?;
             let mut verdict = judge(&run.history, &self.judge_settings());
             if let Some(panic) = panic {
@@ -174,17 +182,17 @@ impl Scenario {
                 verdict.violations.retain(|it| it.kind.row().level == Level::Overlaps);
                 verdict.violations.push(violation);
             }
-            Ok(self.outcome(plan, run, verdict))
+            Ok(self.outcome(plan, run, verdict).with_scenario(self))
         })
     }
 
     fn outcome(&self, plan: Plan, run: Run, verdict: Verdict) -> Outcome {
         logging::violations(run.seed, &verdict);
-        Outcome { plan, run, verdict, declared: self.faults.len() }
+        Outcome { plan, run, verdict, declared: self.faults.len(), scenario: None }
     }
 
     fn judged(&self, (world, plan): (World, Plan)) -> Result<Outcome, Failure> {
-        let run = world.run(self.duration)?;
+        let run = world.run(self.current_duration())?;
         let verdict = judge(&run.history, &self.judge_settings());
         Ok(self.outcome(plan, run, verdict))
     }
@@ -203,7 +211,7 @@ impl Scenario {
     ///
     /// The same as those of [`Scenario::run`].
     pub fn record(&self, seed: u64) -> Result<Run, Failure> {
-        self.attempt(seed, || Ok(self.world(seed)?.0.run(self.duration)?))
+        self.attempt(seed, || Ok(self.world(seed)?.0.run(self.current_duration())?))
     }
 
     /// Repeats the run of a seed up to a record of its history, and continues from there with other
@@ -243,7 +251,7 @@ impl Scenario {
                 self.plan(seed).split_off(self.faults.len())
             };
             world.fork(Fork { at, future, kept_faults: self.faults.len(), drawn });
-            let run = world.run(self.duration)?;
+            let run = world.run(self.current_duration())?;
             let verdict = judge(&run.history, &self.judge_settings());
             Ok(Outcome::of(run, verdict))
         })
@@ -251,13 +259,16 @@ impl Scenario {
 
     /// Runs a function and catches its panic. A user's own code gets a new thread for each run, because the order of a
     /// standard hash map depends on how many maps the thread has created before.
-    fn attempt<T: Send>(
+    pub(super) fn attempt<T: Send>(
         &self,
         seed: u64,
         attempt: impl FnOnce() -> Result<T, Failure> + Send,
     ) -> Result<T, Failure> {
         if !self.has_own_code() {
             return or_panicked(seed, attempt);
+        }
+        if let Some(advice) = why_no_threads() {
+            return Err(Failure::Panicked { seed, message: advice.to_owned() });
         }
         quiet::apart(|| or_panicked(seed, attempt)).unwrap_or_else(|panic| {
             Err(Failure::Panicked { seed, message: message_of(panic.as_ref()) })
@@ -279,7 +290,7 @@ impl Scenario {
     }
 
     /// The world of this scenario under a seed, and the plan that it will carry out.
-    fn world(&self, seed: u64) -> Result<(World, Plan), Failure> {
+    pub(super) fn world(&self, seed: u64) -> Result<(World, Plan), Failure> {
         self.check()?;
         let mut world = World::new(seed, self.network.latency);
         let shop = self.add_shop(&mut world);

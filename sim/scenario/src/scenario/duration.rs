@@ -6,15 +6,80 @@ use fencepost_faults::{Fault, FaultClass, Start};
 
 use super::{Backend, Fencing, Outcome, Scenario};
 use crate::judge::{StaleOrder, Unjudged, ViolationKind, stale_orders};
-use crate::world::{FaultOutcome, MAX_RETRANSMISSION_TIMEOUT, Role, effect_lasts};
+use crate::world::{FaultOutcome, MAX_RETRANSMISSION_TIMEOUT, Role, effect_lasts, logging};
 
 /// A run goes on for at most this long for a client that is not stale yet. Under a lease of a day, each run would
 /// take minutes.
 const PATIENCE: Duration = Duration::from_secs(600);
 
+/// Where [`Scenario::duration`] comes from.
+#[derive(Clone, Copy, Debug, Eq)]
+pub(super) struct Length {
+    /// The duration of the preset or the file. No computed one is shorter.
+    given: Duration,
+    /// The last duration that fencepost has set. Any other value is the user's.
+    set: Duration,
+    is_computed: bool,
+}
+
+impl Length {
+    pub(super) const fn given(duration: Duration) -> Self {
+        Self { given: duration, set: duration, is_computed: false }
+    }
+}
+
+/// A scenario equals the one that is read from its file.
+impl PartialEq for Length {
+    fn eq(&self, _: &Self) -> bool {
+        true
+    }
+}
+
 impl Scenario {
-    /// Makes the run long enough for its faults in a row, a new master, two leases, and a turn of each buyer.
-    pub(super) fn with_enough_time(mut self) -> Self {
+    /// Lets the duration follow the other fields from now on.
+    pub(super) fn with_enough_time(self) -> Self {
+        self.but(|s| s.length.is_computed = true)
+    }
+
+    fn computes_duration(&self) -> bool {
+        self.length.is_computed && self.duration == self.length.set
+    }
+
+    /// Returns the time of a run that starts now. A field may have changed since `duration` was computed.
+    #[doc(hidden)]
+    pub fn current_duration(&self) -> Duration {
+        if self.computes_duration() {
+            self.length.given.max(self.needed_time())
+        } else {
+            self.duration
+        }
+    }
+
+    pub(super) fn with_current_duration(mut self) -> Self {
+        if self.computes_duration() {
+            self.duration = self.current_duration();
+            self.length.set = self.duration;
+        }
+        self
+    }
+
+    /// Ends the computing of the duration, so that variations of a run keep its length. A run with only written faults
+    /// gets the time that the judge needs for this kind.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_fixed_duration(mut self, kind: Option<ViolationKind>) -> Self {
+        use ViolationKind::{Deadlock, NoProgress, StuckLock};
+        let waits = matches!(kind, Some(StuckLock | Deadlock | NoProgress))
+            && self.computes_duration()
+            && self.random_faults.is_none();
+        let wait = if waits { self.judge_settings().stuck_after } else { Duration::ZERO };
+        self.duration = self.current_duration().saturating_add(wait);
+        self.length = Length::given(self.duration);
+        self
+    }
+
+    /// Returns the time for the faults in a row, a new master, two leases, and a turn of each buyer.
+    fn needed_time(&self) -> Duration {
         let lease = self.granted_lease().unwrap_or_default();
         // An old master goes on granting the lock until the servers have settled again.
         let failover =
@@ -28,9 +93,17 @@ impl Scenario {
             sum(self.faults.iter().flat_map(|it| [wait(it), effect_lasts(it).unwrap_or_default()]));
         let opens = self.opens_after().saturating_add(self.shop.lock_use.rivals_after);
         let turns = self.turn().saturating_mul(self.shop.buyers.into());
-        self.duration =
-            self.duration.max(whole_seconds(sum([opens, faults, failover, lease, lease, turns])));
-        self
+        whole_seconds(sum([opens, faults, failover, lease, lease, turns]))
+    }
+
+    /// Whether a variation of a user's run shows the violation, if need be after its duration. It logs nothing.
+    pub(super) fn shows(&self, seed: u64, kind: ViolationKind) -> bool {
+        let run = |it: &Self| logging::muted(true, || it.run(seed)).map_err(|it| it.to_string());
+        let has_it = |it: &Outcome| it.verdict.first(kind).is_some();
+        run(self).is_ok_and(|short| {
+            has_it(&short)
+                || matches!(self.go_on(&short, &run), Ok(Some((_, long))) if has_it(&long))
+        })
     }
 
     /// Lets a run go on if it has ended while an order was stale or held up. Returns the longer scenario and its run,
@@ -66,7 +139,11 @@ impl Scenario {
         let (mut calm, mut more) = (last_begin, self.turn());
         loop {
             longer.duration = whole_seconds(calm.saturating_add(more));
-            let mut outcome = Outcome { declared: short.declared, ..run(&longer)? };
+            let mut outcome = Outcome {
+                declared: short.declared,
+                scenario: short.scenario.clone(),
+                ..run(&longer)?
+            };
             let mut stale = stale_orders(&outcome.run.history);
             stale.retain(|it| it.since.elapsed() <= last_begin);
             if stale.iter().all(|it| is_held_for_ever(it, &outcome)) {
@@ -100,7 +177,7 @@ impl Scenario {
     }
 
     /// Returns the longest work of one order.
-    fn turn(&self) -> Duration {
+    pub(super) fn turn(&self) -> Duration {
         /// A buyer works before its read, before and after its write, and after each check of its lock.
         const STEPS: u32 = 5;
         let work = self.shop.buyer.work.1;
@@ -143,6 +220,6 @@ fn sum(times: impl IntoIterator<Item = Duration>) -> Duration {
     times.into_iter().fold(Duration::ZERO, Duration::saturating_add)
 }
 
-const fn whole_seconds(time: Duration) -> Duration {
+pub(super) const fn whole_seconds(time: Duration) -> Duration {
     Duration::from_secs(time.as_secs().saturating_add(1))
 }

@@ -5,7 +5,8 @@ use std::time::Duration;
 
 use fencepost_faults::toml::quoted;
 use fencepost_faults::{
-    Action, Fault, FaultKind, FaultLimits, FaultTargets, Focus, Plan, RandomFaults, Stage, Start,
+    Action, BEFORE_REPLICATION, Fault, FaultKind, FaultLimits, FaultTargets, Focus, Plan,
+    RandomFaults, Stage, Start,
 };
 use fencepost_models::locks::redis::RedisLockSettings;
 use fencepost_models::note::NOTE_KINDS;
@@ -46,10 +47,23 @@ impl Scenario {
 
     /// Refuses a fault that waits for an unknown event. The user's own code can note events of any name.
     pub(super) fn check_events(&self) -> Result<(), Failure> {
+        let needs_replicas =
+            |it: &&Fault| matches!(&it.start, Start::When(it) if it.event == BEFORE_REPLICATION);
+        if let Some(fault) = self.faults.iter().find(needs_replicas)
+            && self.backend.as_ref().is_none_or(|it| it.replicas() == 0)
+        {
+            return Err(Failure::NoReplicas { fault: fault.to_string() });
+        }
         if matches!(self.lock, Recipe::Own(_)) || matches!(self.backend, Some(Backend::Own(_))) {
             return Ok(());
         }
-        let known = || NOTE_KINDS.iter().chain(PRODUCTS.iter().flat_map(|it| it.events)).copied();
+        let known = || {
+            NOTE_KINDS
+                .iter()
+                .chain(PRODUCTS.iter().flat_map(|it| it.events))
+                .copied()
+                .chain([BEFORE_REPLICATION])
+        };
         for fault in &self.faults {
             if let Start::When(trigger) = &fault.start
                 && known().all(|event| event != trigger.event)
@@ -127,7 +141,7 @@ impl Scenario {
             buyers: self.client_names(),
             buyer_events: self.lock.events().to_vec(),
             server_events,
-            duration: self.duration,
+            duration: self.current_duration(),
             ttl,
             grain: Duration::from_millis(1),
         }
@@ -201,6 +215,7 @@ fn message_names() -> Vec<&'static str> {
 
 /// Returns the names of the products' own events, each once.
 pub(super) fn product_events() -> Vec<&'static str> {
-    let all = PRODUCTS.iter().flat_map(|product| product.events).copied();
+    let all =
+        PRODUCTS.iter().flat_map(|product| product.events).copied().chain([BEFORE_REPLICATION]);
     all.collect::<BTreeSet<_>>().into_iter().collect()
 }

@@ -22,17 +22,21 @@
 //! The seed decides only what is random: how long messages and work take, which server wins an
 //! election, and which faults are drawn.
 
+mod blocked;
 mod build;
 mod diagnostic;
 mod duration;
 mod faults;
 mod file;
 mod first;
+mod later_pauses;
 mod network;
 mod outcome;
 mod reference;
 mod release;
 mod render;
+mod short_work;
+mod std_clock;
 mod systems;
 mod task;
 #[cfg(test)]
@@ -57,12 +61,15 @@ pub use fencepost_models::shop::{Fencing, TokenFrom};
 
 pub use self::build::Failure;
 pub use self::diagnostic::{InvalidScenario, Located, ScenarioError};
+use self::duration::Length;
 pub use self::file::MAX_FILE_BYTES;
 pub use self::first::{SCHEMA_FILE, first};
 pub use self::network::{LinkSettings, NetworkSettings};
 pub use self::outcome::Outcome;
 pub use self::reference::{reference, schema};
 pub use self::render::render;
+#[doc(hidden)]
+pub use self::short_work::Escape;
 pub use self::task::Task;
 pub use self::toml::{Section, sections};
 pub use crate::backends::{Backend, Deployment, Version};
@@ -83,8 +90,10 @@ pub struct Scenario {
     pub cures: Vec<String>,
     /// The seed that the commands use if the user gives none.
     pub seed: u64,
-    /// The simulated time of a run.
+    /// The simulated time of a run. After [`Scenario::with_faults`], [`Scenario::with_lease`] or [`Scenario::with_work`],
+    /// it follows the other fields, unless you change it yourself.
     pub duration: Duration,
+    length: Length,
     /// The servers that keep the lock. `None` for recipes that need no server.
     pub backend: Option<Backend>,
     /// The release that these servers run.
@@ -187,12 +196,14 @@ impl Default for Scenario {
     /// time. This shop is sold out within milliseconds, so few faults can do harm. Test a lock in the busy shop of
     /// [`Scenario::redis`].
     fn default() -> Self {
+        let duration = Duration::from_secs(60);
         Self {
             title: "untitled".to_owned(),
             explain: String::new(),
             cures: Vec::new(),
             seed: 0,
-            duration: Duration::from_secs(60),
+            duration,
+            length: Length::given(duration),
             backend: Some(Backend::Redis(RedisSettings::default())),
             deployment: Deployment::default(),
             lock: Recipe::SetNx(RedisLockSettings::default()),
@@ -237,7 +248,7 @@ impl Scenario {
     #[must_use]
     pub fn but(mut self, change: impl FnOnce(&mut Self)) -> Self {
         change(&mut self);
-        self
+        self.with_current_duration()
     }
 
     /// Returns the release that the scenario names, if its servers can run that release.

@@ -1,13 +1,24 @@
 //! What a test can ask about one run.
 
+use std::cell::RefCell;
 use std::ops::Range;
+use std::panic::AssertUnwindSafe;
+use std::sync::Arc;
 use std::time::Duration;
 
 use fencepost_faults::{Action, Plan};
 use fencepost_models::note::Note;
 
+use super::Scenario;
 use crate::judge::{Verdict, ViolationKind, holds};
+use crate::quiet::{is_in_claim, say_for};
+use crate::world::history::History;
 use crate::world::{FaultOutcome, Run};
+
+thread_local! {
+    /// The scenario of the last warning. A loop over seeds needs only one.
+    static WARNED: RefCell<Option<Scenario>> = const { RefCell::new(None) };
+}
 
 /// A run and the judge's verdict on it.
 ///
@@ -31,6 +42,8 @@ pub struct Outcome {
     pub verdict: Verdict,
     /// The number of the scenario's own faults.
     pub(super) declared: usize,
+    /// The scenario, if it has faults of its own. Nothing changes it, so a panic cannot leave it broken.
+    pub(super) scenario: Option<Arc<AssertUnwindSafe<Scenario>>>,
 }
 
 impl Outcome {
@@ -38,34 +51,77 @@ impl Outcome {
     #[doc(hidden)]
     pub fn of(run: Run, verdict: Verdict) -> Self {
         let plan = run.faults.iter().map(|outcome| outcome.fault.clone()).collect();
-        Self { plan, run, verdict, declared: 0 }
+        Self { plan, run, verdict, declared: 0, scenario: None }
     }
 
-    /// Returns the number of pieces that the shop has sold more than once.
+    pub(super) fn with_scenario(self, scenario: &Scenario) -> Self {
+        Self {
+            scenario: (self.declared > 0).then(|| Arc::new(AssertUnwindSafe(scenario.clone()))),
+            ..self
+        }
+    }
+
+    /// Returns the number of pieces that the shop has sold more than once. A 0 comes with a warning on standard
+    /// error if only the short work saved the lock from the scenario's own faults.
     ///
     /// # Panics
     ///
     /// The number is 0, and the run could not have shown an oversale: it has ended
     /// before the first stale write, it has sold nothing, or one of the scenario's own faults could do nothing.
+    /// It also panics if one of its own pauses would oversell later in the work.
     /// `verdict.books.oversold()` has the number without this check.
     #[track_caller]
     pub fn oversold(&self) -> u64 {
         let books = &self.verdict.books;
         if books.oversold() == 0
-            && let Some(reason) = self.why_zero_says_nothing()
+            && let Some(reason) = self.why_zero_says_nothing().or_else(|| self.try_variations())
         {
             panic!("the oversale of seed {} is not judged: {reason}", self.run.seed);
         }
         books.oversold()
     }
 
+    /// Returns why similar runs contradict a 0, and prints the lesser doubts.
+    fn try_variations(&self) -> Option<String> {
+        // A claim tries these runs itself.
+        let scenario = &self.scenario.as_ref().filter(|_| !is_in_claim())?.0;
+        let (seed, kind) = (self.run.seed, ViolationKind::Oversell);
+        if let Some(later) = scenario.oversells_later(self) {
+            return Some(format!(
+                "{}, it oversells. A `sweep` tries both moments",
+                later.moved_since(scenario)
+            ));
+        }
+        let of_clock =
+            scenario.sets_own_clock(&self.run.faults).then(|| scenario.std_clock_warning(seed));
+        if let Some(Err(reason)) = of_clock {
+            return Some(reason);
+        }
+        if WARNED.with_borrow(|it| it.as_ref() != Some(scenario)) {
+            let escape = scenario.escape(&self.run.history, kind);
+            let of_work = escape.and_then(|it| scenario.short_work_warning(seed, &it, kind));
+            for warning in of_clock.into_iter().flatten().chain(of_work) {
+                say_for(&std::thread::current(), &warning);
+                WARNED.set(Some(scenario.clone()));
+            }
+        }
+        None
+    }
+
+    /// Explains why a store has refused every order. `None` if it has seen no token.
+    #[doc(hidden)]
+    pub fn why_all_refused(history: &History) -> Option<&'static str> {
+        let has_tokens =
+            history.notes().any(|it| matches!(it.2, Note::OrderRefused { mark: 1.., .. }));
+        has_tokens.then_some("Each buyer's token was outdated before its write. It needs a lock whose lease outlasts the work")
+    }
+
     fn why_zero_says_nothing(&self) -> Option<String> {
         let books = &self.verdict.books;
         if books.sold == 0 && books.fenced_off > 0 {
-            return Some(
-                "the store refused every order. A lock without a token needs `TokenFrom::Store`"
-                    .to_owned(),
-            );
+            let why = Self::why_all_refused(&self.run.history)
+                .unwrap_or("A lock without a token needs `TokenFrom::Store`");
+            return Some(format!("the store refused every order. {why}"));
         }
         let mut declared = self.run.faults.iter().take(self.declared);
         let in_vain =

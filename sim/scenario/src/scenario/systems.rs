@@ -85,6 +85,22 @@ impl Scenario {
         }
     }
 
+    /// Returns the scenario with buyers that work for this time between their read and their write, and with a run
+    /// in which each has a turn.
+    ///
+    /// # Panics
+    ///
+    /// The work is your own code.
+    #[must_use]
+    #[track_caller]
+    pub fn with_work(self, work: Duration) -> Self {
+        assert!(
+            self.uses_shop(),
+            "`with_work` cannot change the work of `own::worker`: set the time in its code"
+        );
+        self.but(|s| s.shop.lock_use.hold = Some((work, work))).with_enough_time()
+    }
+
     fn system(text: &str) -> Self {
         Self::from_toml("system.toml", text).expect("the tests read each of these files")
     }

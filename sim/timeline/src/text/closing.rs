@@ -75,7 +75,7 @@ pub fn verdict<W: Write>(
         (scenario.is_met_by(&outcome.verdict), crate::evidence::level_of(scenario, outcome));
     let Books { sold, fenced_off, .. } = outcome.verdict.books;
     let found = match words::kinds(&outcome.verdict.kinds()) {
-        none if none.is_empty() => "nothing was wrong".to_owned(),
+        none if none.is_empty() => crate::evidence::no_violation(outcome).to_owned(),
         // Books without an order balance in any case.
         kinds if level == Level::Overlaps && sold > 0 => {
             format!("{}; violated: {kinds}", good_news(fenced_off))

@@ -190,7 +190,7 @@ fn top(keys: &mut Keys<'_, '_>, it: &mut Scenario) {
 }
 
 fn rows(scenario: &Scenario) -> Vec<Row> {
-    Row::list(|keys| top(keys, &mut scenario.clone()))
+    Row::list(|keys| top(keys, &mut scenario.clone().with_current_duration()))
 }
 
 impl Scenario {
@@ -235,6 +235,7 @@ fn read(mut root: Table<'_>, code: Option<&Scenario>, others: &[String]) -> Scen
         return scenario;
     }
     top(&mut Keys::reading(&mut root), &mut scenario);
+    scenario.length = super::Length::given(scenario.duration);
     let backend = root.get("backend");
     let lock_use = &mut scenario.shop.lock_use;
     let recipe = read_lock(&mut root, code.map(|code| &code.lock), lock_use);

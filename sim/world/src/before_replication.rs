@@ -1,0 +1,73 @@
+//! The event [`BEFORE_REPLICATION`].
+//!
+//! A master sends its reply and its replication stream together, so a fault falls between them only by luck. The world
+//! arranges that luck:
+//!
+//! 1. A server grants the lock. From now on, its packets to the other servers are lost.
+//! 2. The fault begins when the client has got the lock.
+//! 3. The packets pass again when the fault is over.
+
+use std::time::Duration;
+
+use fencepost_core::machine::NodeId;
+use fencepost_core::note::Note;
+use fencepost_faults::{BEFORE_REPLICATION, Start};
+
+use super::history::{FaultId, History, Record, RecordId};
+use super::master::is_asked_by_client;
+use super::network::LinkId;
+use super::queue::Upcoming;
+use super::role::Role;
+use super::running::Running;
+
+/// A client that waits for a replica gets no lock, so the fault begins after this time at the latest. It is longer
+/// than a usual reply takes, and shorter than a usual `WAIT`.
+const AT_THE_LATEST: Duration = Duration::from_millis(250);
+
+impl Running {
+    /// Tells these triggers of the note that the history has just got.
+    #[cold]
+    pub(super) fn watch_for_replication(&mut self, node: NodeId, cause: Option<RecordId>) {
+        let (history, now) = (&self.kernel.history, self.kernel.now);
+        let Some(record) = history.records().last() else { return };
+        if let Some(Note::Acquired { .. }) = history.note_of(record) {
+            for (id, armed) in (0..).map(FaultId).zip(&self.injector.faults) {
+                if let (Start::When(trigger), None) = (&armed.fault.start, armed.began_at)
+                    && !armed.replication.is_empty()
+                {
+                    self.kernel.queue.push(now + trigger.after, Upcoming::FaultBegins(id));
+                }
+            }
+        } else if self.injector.waits() && is_grant(history, record) {
+            let is_replica = |it: &NodeId| {
+                *it != node && matches!(history.role(*it), Some(Role::Server | Role::Replica))
+            };
+            let replicas = (0..history.nodes.len() as u16).map(NodeId).filter(is_replica);
+            let links = Vec::from_iter(replicas.map(|to| LinkId { from: node, to }));
+            for (id, after) in self.injector.on_note(history, cause, node, BEFORE_REPLICATION) {
+                links.iter().for_each(|link| self.network.cut(*link, id));
+                self.injector.faults[id.0 as usize].replication.clone_from(&links);
+                self.kernel.queue.push(now + AT_THE_LATEST + after, Upcoming::FaultBegins(id));
+            }
+        }
+    }
+
+    pub(super) fn let_replicate(&mut self, id: FaultId) {
+        for link in std::mem::take(&mut self.injector.faults[id.0 as usize].replication) {
+            self.network.heal(link, id);
+        }
+    }
+}
+
+fn is_grant(history: &History, record: &Record) -> bool {
+    match history.note_of(record) {
+        Some(Note::Granted { .. }) => true,
+        Some(Note::KeySet { key, .. } | Note::MemberSet { key, .. }) => {
+            is_asked_by_client(history, record)
+                && history
+                    .notes()
+                    .any(|it| matches!(it.2, Note::Acquiring { lock, .. } if lock == key))
+        }
+        _ => false,
+    }
+}
