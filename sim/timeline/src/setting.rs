@@ -29,6 +29,7 @@ pub fn setting(scenario: &Scenario, seed: u64) -> String {
 
 /// Lists the keys of the lock and of its servers that differ from their defaults: `with call = "try-lock"`.
 pub fn changed_keys(scenario: &Scenario) -> Option<String> {
+    let scenario = &scenario.clone().with_fixed_duration(None);
     let mut usual = scenario.clone();
     usual.lock = Recipe::list().iter().find(|it| it.as_str() == scenario.lock.as_str())?.clone();
     let backend = scenario.backend.as_ref().map(Backend::as_str);

@@ -99,7 +99,7 @@ impl Reruns<'_> {
         let mut needless: Vec<usize> = Vec::new();
         let ids = |places: &[usize]| places.iter().map(|it| FaultId(*it as u32)).collect();
         for (tried, &place) in struck.iter().enumerate() {
-            let mut without = self.scenario.clone();
+            let mut without = self.scenario.clone().with_fixed_duration(None);
             without.draw_no_faults();
             let kept =
                 plan.iter().enumerate().filter(|it| it.0 != place && !needless.contains(&it.0));
