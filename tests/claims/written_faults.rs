@@ -134,7 +134,7 @@ fn a_field_that_changes_after_the_faults_lengthens_the_run() {
 }
 
 #[test]
-#[should_panic(expected = "a lock whose lease outlasts the work")]
+#[should_panic(expected = "The lease has to outlast the work")]
 fn a_store_that_refuses_all_slow_buyers_names_the_lease() {
     Scenario::redis()
         .with_work(5 * SECOND)
