@@ -80,7 +80,7 @@ fn story(screen: &mut Screen<'_>, scenario: &Scenario, outcome: &Outcome) -> fmt
     Ok(())
 }
 
-/// Writes what the store does with the second order, and the sales.
+/// Writes the sales, and what the store does with the late order.
 fn books(
     screen: &mut Screen<'_>,
     label: &str,
@@ -90,7 +90,10 @@ fn books(
     let books @ Books { initial, sold, .. } = outcome.verdict.books;
     let style = if books.surplus() == 0 { Level::Holds } else { Level::LosesData }.style();
     let last = Story::of(outcome, scenario.fencing()).steps.pop().map(|it| it.text);
-    screen.paragraph(label, style, &last.unwrap_or_default())?;
-    let sales = format!("{sold} sold of {initial}, {} oversold.", books.oversold());
-    screen.paragraph(&" ".repeat(label.len()), style, &sales)
+    screen.paragraph(
+        label,
+        style,
+        &format!("{sold} sold of {initial}, {} oversold.", books.oversold()),
+    )?;
+    screen.paragraph(&" ".repeat(label.len()), style, &last.unwrap_or_default())
 }

@@ -175,7 +175,7 @@ const REDIS: &[Scene] = &[
         &[
             SkipTo("no longer its own"),
             Say(
-                "So each holder has a unique value, and one Lua script compares it and deletes the key.",
+                "So each holder has a unique value, and the Lua script runs DEL only if its GET returns that value.",
             ),
             Through("no longer its own"),
         ],
@@ -206,7 +206,7 @@ const REDIS: &[Scene] = &[
         "redisson-paused-holder --set shop.buyers=2 --set shop.hold=45s --set faults.1.when.after=25s --set duration=100s",
         &[
             Say(
-                "Does a watchdog not solve that? Redisson, a Java client, renews its lease of 30 s every 10 s.",
+                "Does a watchdog not solve that? Redisson keeps its lock in a hash, and renews the lease every 10 s.",
             ),
             Through("buyer-1 gets the lock"),
             SkipTo("renews the lease"),
@@ -300,7 +300,7 @@ const SENTINEL: &[Scene] = &[
                 "No buyer has paused: the failover lost the lock, because the master does not wait for its replicas.",
             ),
             Say(
-                "WAIT for one replica is not enough either, because the Sentinels can promote the other one.",
+                "The command WAIT can wait for one replica, but the Sentinels can promote the other one.",
             ),
         ],
     ),
@@ -447,7 +447,7 @@ const REDLOCK: &[Scene] = &[
         CHECK_AND_SET,
         [
             "Each grant has a random value. Store it as the token, and read the stock:",
-            "Write only if the token is still your own, or else start again:",
+            "Write only if the token is still your own:",
         ],
     ),
     Cards(
@@ -480,11 +480,11 @@ const ZOOKEEPER: &[Scene] = &[
         SESSION,
         &[
             (
-                "Create an ephemeral sequential znode. It gets a number, and ends with your session:",
+                "Create `/locks/stock` once, and in it an ephemeral sequential znode, which ends with your session. If the reply is lost, look for your session in the names first:",
                 "create2 /locks/stock/x-‹session›- ephemeral sequential",
             ),
             (
-                "List the queue. If your znode has the lowest number, you hold the lock:",
+                "List the queue. If your znode ends with the lowest number, you hold the lock:",
                 "getChildren /locks/stock",
             ),
             (
@@ -492,7 +492,7 @@ const ZOOKEEPER: &[Scene] = &[
                 "exists /locks/stock/‹predecessor› watch",
             ),
             (
-                "Release the lock. If a reply is lost, find your znode by the session in its name:",
+                "Release the lock. After a lost connection, repeat any of these last three calls:",
                 "delete /locks/stock/‹own znode›",
             ),
         ],
@@ -576,7 +576,7 @@ const CHOOSE: &[Scene] = &[
         measures::costs,
     ),
     Measured(
-        "A version column, which only a write raises, also keeps the stock right.",
+        "A version column, which only a write raises, is enough if each write follows a read of its row.",
         ["Run", "The store's token", "A version column"],
         measures::defences,
     ),
@@ -615,7 +615,7 @@ const CHOOSE: &[Scene] = &[
                 "No lock",
                 &[
                     "You need none if one statement makes the whole change:",
-                    "`UPDATE stock` `SET pieces = pieces - 1` `WHERE pieces > 0`",
+                    "`UPDATE stock` `SET pieces = pieces - 1` `WHERE item = :item` `AND pieces > 0`",
                 ],
             ),
         ],

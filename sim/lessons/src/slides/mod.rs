@@ -140,8 +140,7 @@ fn played(label: &str, arguments: &str, cues: &[Cue]) -> Result<Vec<Slide>, Stri
             Tone::Good => "step good",
         };
         let (plain, command) = (slide(class, &steps[step].text, step), &commands[step]);
-        let body =
-            html! { (plain.body) @if !command.is_empty() { code class="command" { (unbroken(command)) } } };
+        let body = html! { (plain.body) @if !command.is_empty() { code class="command" { (unbroken(command)) } } };
         Slide { body, ..plain }
     };
     // Step 0 is the opening, which has no sentence of its own.
