@@ -76,7 +76,7 @@ fn a_check_of_the_user_sees_the_sum_too() {
 
 fn finds(claim: impl FnOnce()) -> bool {
     let Err(panic) = catch_unwind(AssertUnwindSafe(claim)) else { return true };
-    assert!(panic.downcast_ref::<String>().unwrap().contains("must be found"));
+    assert!(panic.downcast_ref::<String>().expect("a message").contains("must be found"));
     false
 }
 

@@ -13,14 +13,14 @@ fn sale(keys: &str, down: usize) -> Scenario {
         shop = {{ buyers = 1, stock = 10, browse = '1s' }}
         faults = [{{ kind = 'crash', node = 'redis-{down}', at = '500ms' }}]"
     );
-    Scenario::from_toml("down.toml", &text).unwrap()
+    Scenario::from_toml("down.toml", &text).expect("a scenario")
 }
 
 /// Returns whether the first call after the crash gets the lock, and how often it has waited out the dead server.
 fn call(keys: &str, down: usize) -> Option<(bool, u128)> {
-    let history = sale(keys, down).record(0).unwrap().history;
+    let history = sale(keys, down).record(0).expect("it runs").history;
     let mut notes = history.notes().skip_while(|it| it.1.at.elapsed() < Duration::from_secs(1));
-    let asked = notes.find(|it| matches!(it.2, Note::Acquiring { .. })).unwrap();
+    let asked = notes.find(|it| matches!(it.2, Note::Acquiring { .. })).expect("a client");
     let ended = notes.find(|it| matches!(it.2, Note::Acquired { .. } | Note::GaveUp { .. }))?;
     Some((
         matches!(ended.2, Note::Acquired { .. }),

@@ -8,7 +8,7 @@ use fencepost::prelude::*;
 use fencepost_stories::{of_corpus, sale, seeds, verdict_of};
 
 fn trace(scenario: &Scenario) -> String {
-    report::trace(scenario, &scenario.run(scenario.seed).unwrap())
+    report::trace(scenario, &scenario.run(scenario.seed).expect("it runs"))
 }
 
 #[test]

@@ -36,7 +36,7 @@ fn a_long_wait_and_a_short_one_look_different() {
 fn a_bound_tells_them_apart() {
     for (work, code) in [("100s", 1), ("33ms", 0)] {
         let file = sale("bound", work, "judge.max_wait = \"1m\"\n");
-        let run = fencepost(&["run", path(&file)]);
+        let run = fencepost(&["run", path(&file), "--full"]);
         assert_eq!(run.status.code(), Some(code), "{}", stderr(&run));
         assert_eq!(stdout(&run).contains("✖ long-wait: "), code == 1);
         let hunt = fencepost(&["hunt", path(&file), "--seeds", "0..3", "--format", "json"]);

@@ -76,8 +76,10 @@ impl<'r> Run<'r> {
     /// Returns the record that sent the request behind a change. In an ensemble, the cause of the change is a vote.
     pub fn request_behind(&self, client: NodeId, change: RecordId) -> Option<RecordId> {
         let own = self.exchanges.all.iter().filter(|it| it.client == client && it.has_changed());
-        let open = own
-            .filter(|it| it.place() < change && it.reply.as_ref().is_none_or(|it| change < it.1));
+        let open = own.filter(|it| {
+            it.place() < change
+                && it.reply.as_ref().is_none_or(|it| self.at(change) <= self.at(it.1))
+        });
         open.max_by_key(|it| it.place()).map(|it| it.sent)
     }
 

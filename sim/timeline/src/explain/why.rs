@@ -238,6 +238,8 @@ impl<'r> Run<'r> {
         } else {
             "the grant"
         };
+        let is_asked =
+            self.history.record(loss.renewed)?.cause.and_then(|it| self.exchanges.at(it)).is_some();
         // A fault that only coincides with the loss is no cause.
         let faults = loss.faults.iter().filter(|it| !self.needless.contains(it));
         let fault = faults
@@ -267,6 +269,11 @@ impl<'r> Run<'r> {
                 let lease = spaced(rounded(loss.lease?));
                 format!("The {noun} of {name} expired on {server} after only {age} of its {lease}")
             }
+            // The age of a key that came from a disk or from a master is not that of its lease.
+            End::Expired if !is_asked => format!(
+                "The {noun} of {name} expired {}",
+                when.unwrap_or(format!("at {}", self.at(loss.record)))
+            ),
             End::Expired => format!(
                 "The {noun} of {name} expired {}",
                 when.unwrap_or(format!("{age} after {since}"))

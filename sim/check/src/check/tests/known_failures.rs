@@ -152,7 +152,7 @@ fn a_change_that_finishes_no_work_is_no_cure() {
         ["store checks", "store issues", "client checks"].iter().all(|it| useless.contains(it)),
         "{text}"
     );
-    assert_eq!(level(&cure(&report, "store checks").cases, "no-fault"), Level::GetsStuck);
+    assert_eq!(level(&cure(&report, "store checks a fencing").cases, "no-fault"), Level::GetsStuck);
     assert_eq!(cure(&report, "ZooKeeper's lock").level, Level::Overlaps);
 }
 

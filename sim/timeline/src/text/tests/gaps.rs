@@ -15,7 +15,11 @@ fn betweens(outcome: &Outcome, max_rows: usize) -> Vec<Between> {
     let roles = Roles::of(&outcome.run.history);
     // Every line and every record without one, in order.
     let mut steps: Vec<(Option<(Weight, SimTime)>, Record)> = Vec::new();
-    walk(outcome, &roles, |_, _, record, sentences| {
+    let story = Story::of(outcome, testing::scenario("x").fencing()).steps;
+    let (mut of_story, mut so_far) = (Vec::new(), 0);
+    walk_with_steps(outcome, &roles, &story, &mut |_, record, sentences, told| {
+        of_story.extend(so_far..so_far + told);
+        so_far += sentences.len();
         if !sentences.iter().any(crate::describe::is_of_record) {
             steps.push((None, *record));
         }
@@ -25,7 +29,7 @@ fn betweens(outcome: &Outcome, max_rows: usize) -> Vec<Between> {
     .unwrap();
     let lines: Vec<_> = steps.iter().filter_map(|(line, _)| *line).collect();
     let end = SimTime::after(outcome.run.simulated).max(outcome.run.history.end());
-    let chosen = select::choose(&lines, end, max_rows);
+    let chosen = select::choose_with(&of_story, &lines, end, max_rows);
     let mut betweens = vec![Between { records: Vec::new(), lines: 0 }];
     let mut line = 0;
     for (said, record) in steps {
@@ -134,7 +138,11 @@ fn between_two_faults(build: impl FnOnce(&mut TestRun)) -> String {
     build(&mut run);
     run.at_ms(5_000).event(REDIS, Event::FaultBegan(FaultId(1))).event(REDIS, Event::Paused);
     let outcome = testing::outcome(run, &[pause(1), pause(5_000)], 5);
-    page(&testing::scenario("x"), &outcome, TextOptions { max_rows: 5, ..REPLAY })
+    // This timeline has no story, whose steps would come before the faults.
+    let mut page = "x\n\n".to_owned();
+    let painter = &mut Painter { out: &mut page, colour: false, width: PAGE_WIDTH };
+    parts::write_timeline(painter, &outcome, Some(5)).unwrap();
+    page
 }
 
 #[test]

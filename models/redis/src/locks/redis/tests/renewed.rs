@@ -48,6 +48,7 @@ fn renewing(renewal: Renewal, on_lost: OnLost, release: Release) -> (Bench, Stri
         lock: RedisLockSettings { ttl: Duration::from_secs(9), ..settings() },
         renewal,
         renew_every: None,
+        renewal_ends_at_error: false,
         on_lost,
         release,
     };

@@ -61,10 +61,12 @@ fn look(sentinel: &mut Sentinel, after_ms: i64) -> Vec<&'static str> {
 #[test]
 fn a_master_is_down_only_when_its_limit_is_past() {
     for (unanswered_since_ms, role, limit_ms) in
-        [(NOW_MS, Role::Master, 5000), (0, Role::Replica, 25_000)]
+        [(Some(NOW_MS), Role::Master, 5000), (None, Role::Replica, 25_000)]
     {
         let mut sentinel = lone_sentinel(0, 2);
-        sentinel.group.master.link.unanswered_since_ms = unanswered_since_ms;
+        if let Some(sent_ms) = unanswered_since_ms {
+            sentinel.group.master.link.pulse.record_ping(sent_ms);
+        }
         sentinel.group.master.role = role;
         assert_eq!(look(&mut sentinel, limit_ms), NOTHING);
         assert_eq!(look(&mut sentinel, limit_ms + 1), ["+sdown"]);
@@ -74,7 +76,7 @@ fn a_master_is_down_only_when_its_limit_is_past() {
 #[test]
 fn the_answer_of_a_peer_counts_for_five_seconds() {
     let mut sentinel = lone_sentinel(0, 2);
-    sentinel.group.master.link.unanswered_since_ms = 1;
+    sentinel.group.master.link.pulse.record_ping(1);
     let peer = &mut sentinel.group.sentinels[0].peer;
     (peer.says_down, peer.voted_for) = (true, Some("me".to_owned()));
     assert_eq!(look(&mut sentinel, 0), ["+sdown", "+odown"]);

@@ -15,8 +15,14 @@ fn is_usable(outage_ms: Option<i64>, change: impl FnOnce(&mut Instance)) -> bool
 fn a_replica_that_is_down_disconnected_or_silent_is_not_chosen() {
     assert!(!is_usable(None, |it| it.is_down = true));
     assert!(!is_usable(None, |it| it.link.is_disconnected = true));
-    assert!(is_usable(None, |it| it.link.available_ms -= 5000));
-    assert!(!is_usable(None, |it| it.link.available_ms -= 5001));
+    assert!(is_usable(None, |it| it
+        .link
+        .pulse
+        .record_reply(&Reply::status("PONG"), NOW_MS - 5000)));
+    assert!(!is_usable(None, |it| it
+        .link
+        .pulse
+        .record_reply(&Reply::status("PONG"), NOW_MS - 5001)));
 }
 
 #[test]
