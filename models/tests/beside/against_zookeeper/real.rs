@@ -76,10 +76,11 @@ impl Real {
             let data = folder.join(server.to_string());
             std::fs::create_dir_all(&data).expect("can be made");
             std::fs::write(data.join("myid"), server.to_string()).expect("can be written");
+            // On a busy disk, one fsync can outlast the wait for a reply. No case restarts a server, so none needs it.
             let config = format!(
                 "tickTime={tick_ms}\ninitLimit=10\nsyncLimit=5\ndataDir={}\nclientPort={}\n\
                  clientPortAddress=127.0.0.1\nmaxClientCnxns=0\nadmin.enableServer=false\n\
-                 4lw.commands.whitelist=srvr\n{peers}",
+                 forceSync=no\n4lw.commands.whitelist=srvr\n{peers}",
                 data.display(),
                 real.ports[usize::from(server) - 1],
             );
