@@ -4,6 +4,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use fencepost::judge::ViolationKind::{Oversell, TwoHolders};
 use fencepost::models::random::Random;
+use fencepost::models::shop::buyer::LeaseCheck;
 use fencepost::prelude::*;
 use fencepost_stories::systems;
 
@@ -52,6 +53,41 @@ fn a_pause_also_comes_just_before_a_renewal() {
 }
 
 #[test]
+fn a_pause_before_the_read_moves_into_the_work() {
+    let early = Fault::pause(Who::Holder).lasting(5 * SECOND);
+    let sale =
+        Scenario::zookeeper().with_lease(6 * SECOND).with_work(3 * SECOND).with_faults([early]);
+    assert_eq!(sale.run(0).unwrap().verdict.max_holders, 1);
+    sale.sweep(0..1).must_find(Oversell);
+}
+
+#[test]
+fn a_pause_also_comes_between_a_check_of_the_lease_and_the_write() {
+    for work in [SECOND, SECOND / 1_000] {
+        let sale = Scenario::redis()
+            .but(|s| s.shop.buyer.lease_check = LeaseCheck::BeforeWrite)
+            .but(|s| s.shop.stock = 3)
+            .with_work(work)
+            .with_faults([pause(6)]);
+        let run = sale.run(0).unwrap();
+        assert!(catch_unwind(AssertUnwindSafe(|| run.oversold())).is_err());
+        sale.clone().sweep(0..1).must_find(Oversell);
+        sale.with_token(TokenFrom::Store).sweep(0..1).must_never(Oversell);
+    }
+}
+
+#[test]
+fn a_pause_of_the_store_adds_to_the_work_too() {
+    let sale = |seconds: u32| {
+        let pause = Fault::pause(Who::Store).at(When::StockSeen).lasting(seconds * SECOND);
+        Scenario::redis().with_work(2 * SECOND).with_faults([pause])
+    };
+    assert_eq!(sale(3).run(0).unwrap().verdict.max_holders, 1);
+    sale(3).sweep(0..1).must_find(TwoHolders);
+    sale(1).sweep(0..1).must_never(TwoHolders);
+}
+
+#[test]
 fn two_pauses_add_up_unless_they_overlap() {
     let sale = |gap| {
         Scenario::redis().with_work(SECOND * 5 / 2).with_faults([pause(1), pause(1).after(gap)])
@@ -91,8 +127,10 @@ fn a_written_pause_and_the_search_agree() {
         };
         let lease = draw(4_000, 10 * SECOND);
         let (work, length) = (draw(100, lease * 3 / 4), draw(100, lease * 5 / 4));
-        let sale = sale.with_lease(lease).with_work(work);
-        let written = sale.clone().with_faults([pause(0).lasting(length)]).sweep(0..20);
+        let when = [When::StockSeen, When::Acquired][(seed / 4 % 2) as usize];
+        let check = [LeaseCheck::None, LeaseCheck::BeforeWrite][(seed / 8) as usize];
+        let sale = sale.with_lease(lease).with_work(work).but(|s| s.shop.buyer.lease_check = check);
+        let written = sale.clone().with_faults([pause(0).at(when).lasting(length)]).sweep(0..20);
         let zero = Duration::ZERO;
         let search =
             sale.search(Faults::everyday().cut(zero).clock(zero).late_write(zero).pause(length));

@@ -108,7 +108,11 @@ fn only_a_renewal_that_looks_tells_a_holder_in_time_that_it_has_lost_the_lock() 
         of_corpus(blind).sweep(0..40).must_find(Oversell);
     }
     for cure in ["renewal-compares", "renewal-sets-again-cure", "renewal-retakes-cure"] {
-        of_corpus(cure).sweep_by_tier(40).must_never(Oversell);
+        for seed in fencepost_stories::seeds(2, 40) {
+            assert_eq!(of_corpus(cure).run(seed).expect("runs").verdict.first(Oversell), None);
+        }
+        // If the pause comes later in the work, the write leaves before the renewal has its reply.
+        of_corpus(cure).sweep(0..40).must_find(Oversell);
     }
 }
 

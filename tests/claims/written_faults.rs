@@ -162,3 +162,20 @@ fn the_replication_goes_on_after_the_fault() {
     let sale = Scenario::sentinel().with_lease(8 * SECOND).with_work(6 * SECOND);
     assert_eq!(sale.with_faults([pause, death]).run(0).unwrap().oversold(), 0);
 }
+
+#[test]
+#[should_panic(expected = "the run ends too soon")]
+fn a_duration_that_ends_before_the_failover_is_no_pass() {
+    let partition = Fault::partition([Who::Master, Who::Holder]);
+    let sale = Scenario::sentinel().but(slow_failover).with_faults([partition]);
+    let sale = sale.but(|s| s.duration = 20 * SECOND);
+    sale.clone().sweep(0..1).must_find(Oversell);
+    sale.run(0).unwrap().oversold();
+}
+
+#[test]
+fn a_sweep_waits_for_the_holder_whose_master_has_died() {
+    let death = Fault::power_loss(Who::Master).at(When::BeforeReplication);
+    let sale = Scenario::sentinel().with_work(SECOND * 7 / 2).with_faults([death]);
+    sale.but(|s| s.duration = 12 * SECOND).sweep(0..1).must_find(TwoHolders);
+}

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use crate::judge::ViolationKind;
 use crate::scenario::{Escape, Outcome, Scenario};
@@ -22,11 +22,9 @@ pub struct Doubts {
 
 #[derive(Default)]
 struct Noted {
-    /// The scenarios with later pauses, each once, and the place of each seed's one among them.
-    later: Vec<Scenario>,
-    later_of_seed: BTreeMap<u64, usize>,
-    /// See [`Doubts::follow`].
-    at_end: Option<Scenario>,
+    /// The scenarios with later pauses, by the number of their variation and their seed. Equal ones are mostly shared.
+    later: BTreeMap<(usize, u64), Arc<Scenario>>,
+    pauses: Pauses,
     /// The narrowest first. Each scenario has the seed of its run.
     escapes: Vec<(Escape, Scenario)>,
     /// The lowest seed that has changed a clock of the user's own lock.
@@ -34,12 +32,24 @@ struct Noted {
     kinds: BTreeSet<ViolationKind>,
 }
 
+/// Where the written pauses are in the next runs.
+#[derive(Clone, Default)]
+pub enum Pauses {
+    #[default]
+    AsWritten,
+    AtEndOfWork(Arc<Scenario>),
+    /// No further variation follows.
+    AtLastMoment,
+}
+
 impl Noted {
-    fn add(&mut self, seed: u64, later: Option<Scenario>) {
-        let Some(later) = later else { return };
-        let known = self.later.iter().position(|it| *it == later);
-        self.later_of_seed.insert(seed, known.unwrap_or(self.later.len()));
-        self.later.extend(known.is_none().then_some(later));
+    fn add(&mut self, seed: u64, variations: impl IntoIterator<Item = Option<Scenario>>) {
+        for (number, later) in variations.into_iter().enumerate() {
+            let Some(later) = later else { continue };
+            let before = self.later.range(..(number, seed)).next_back().map(|it| it.1);
+            let shared = before.filter(|it| ***it == later).cloned();
+            self.later.insert((number, seed), shared.unwrap_or_else(|| Arc::new(later)));
+        }
     }
 }
 
@@ -66,10 +76,14 @@ impl Doubts {
     /// Notes a run of a sweep.
     pub fn note(&self, outcome: &Outcome) {
         let (scenario, seed) = (&self.scenario, outcome.run.seed);
-        if !outcome.plan.starts_with(&scenario.faults) {
-            let at_end = self.noted().at_end.clone();
-            let sooner = at_end.and_then(|it| it.with_pauses_before_renewals(scenario, outcome));
-            return self.noted().add(seed, sooner);
+        let pauses = self.noted().pauses.clone();
+        match pauses {
+            Pauses::AsWritten => {}
+            Pauses::AtEndOfWork(later) => {
+                let sharper = later.with_sharper_pauses(scenario, outcome);
+                return self.noted().add(seed, sharper);
+            }
+            Pauses::AtLastMoment => return,
         }
         if outcome.verdict.first(ViolationKind::TwoHolders).is_none() {
             self.note_escape(&outcome.run.history, &|| {
@@ -82,12 +96,11 @@ impl Doubts {
         if scenario.sets_own_clock(&outcome.run.faults) {
             noted.own_clock = Some(noted.own_clock.map_or(seed, |it| it.min(seed)));
         }
-        noted.add(seed, later);
+        noted.add(seed, [later]);
     }
 
-    /// Names the scenario of the next runs, if their pauses are at the end of the work.
-    pub fn follow(&self, at_end: Option<&Scenario>) {
-        self.noted().at_end = at_end.cloned();
+    pub fn follow(&self, pauses: Pauses) {
+        self.noted().pauses = pauses;
     }
 
     /// Notes a run without two holders. `of_run` returns the scenario that repeats it.
@@ -104,14 +117,12 @@ impl Doubts {
     }
 
     /// Returns the scenarios with later pauses, in the order of their seeds.
-    pub fn take_later_pauses(&self) -> Vec<(Scenario, Range<u64>)> {
-        let mut noted = self.noted();
-        let seeds = Vec::from_iter(std::mem::take(&mut noted.later_of_seed));
-        let rows = seeds.chunk_by(|one, next| (one.0 + 1, one.1) == *next);
-        rows.map(|it| {
-            (noted.later[it[0].1].clone(), it[0].0..it[0].0.saturating_add(it.len() as u64))
-        })
-        .collect()
+    pub fn take_later_pauses(&self) -> Vec<(Arc<Scenario>, Range<u64>)> {
+        let later = std::mem::take(&mut self.noted().later);
+        let seeds = Vec::from_iter(later.into_iter().map(|((_, seed), later)| (seed, later)));
+        let rows =
+            seeds.chunk_by(|one, next| one.0.checked_add(1) == Some(next.0) && one.1 == next.1);
+        rows.map(|it| (it[0].1.clone(), it[0].0..it[0].0.saturating_add(it.len() as u64))).collect()
     }
 
     /// Whether a run has a violation that no run with the written pauses had.

@@ -12,7 +12,8 @@
 //! ```
 //!
 //! A run of a sweep goes on after its duration while a stale holder or its write is waiting. If all seeds pass,
-//! the sweep tries each written pause again at the end of the work, where the two add up, and just before a renewal.
+//! the sweep tries each written pause again at the end of the work, where the two add up, just before a renewal, and
+//! between a check of the lock and the write.
 //!
 //! If a run breaks a claim, the test names its seed at once, and then panics. The message has the steps of the
 //! smallest run that fails in the same way, and the command that replays the failure with `cargo test` or
@@ -50,6 +51,7 @@ use std::ops::Range;
 
 use fencepost_scenario::quiet;
 
+use self::doubts::Pauses;
 use self::failing::Origin;
 use self::fired::Fired;
 use self::runs::{Ran, Sought, first, show_if_replayed};
@@ -371,6 +373,7 @@ fn first_at_any_moment(
     sought: Sought<'_>,
     is_muted: bool,
 ) -> Option<Ran> {
+    fired.doubts.follow(Pauses::AsWritten);
     if let Some(ran) = first(scenario, seeds, fired, sought, is_muted) {
         return Some(ran);
     }
@@ -380,11 +383,14 @@ fn first_at_any_moment(
         _ => None,
     };
     let sought = sought.kind().map_or(Sought::Rejected(&rejects_worse), Sought::Violation);
-    // The runs with pauses at the end of the work show the renewals for the second round.
+    // The runs with pauses at the end of the work show the moments for the second round.
     for is_at_end in [true, false] {
         for (later, range) in fired.doubts.take_later_pauses() {
             fired.begin_range();
-            fired.doubts.follow(is_at_end.then_some(&later));
+            fired.doubts.follow(match is_at_end {
+                true => Pauses::AtEndOfWork(later.clone()),
+                false => Pauses::AtLastMoment,
+            });
             let some =
                 if range.is_empty() { Seeds::Replay(range.start) } else { Seeds::Range(range) };
             if let Some(ran) = first(&later, &some, fired, sought, is_muted) {

@@ -98,16 +98,27 @@ impl Scenario {
 
     /// Whether a variation of a user's run shows the violation, if need be after its duration. It logs nothing.
     pub(super) fn shows(&self, seed: u64, kind: ViolationKind) -> bool {
-        let run = |it: &Self| logging::muted(true, || it.run(seed)).map_err(|it| it.to_string());
-        let has_it = |it: &Outcome| it.verdict.first(kind).is_some();
-        run(self).is_ok_and(|short| {
-            has_it(&short)
-                || matches!(self.go_on(&short, &run), Ok(Some((_, long))) if has_it(&long))
+        logging::muted(true, || self.run(seed)).is_ok_and(|short| {
+            short.verdict.first(kind).is_some() || self.duration_that_shows(&short, kind).is_some()
         })
     }
 
-    /// Lets a run go on if it has ended while an order was stale or held up. Returns the longer scenario and its run,
-    /// which begins with the same events. `run` runs a scenario under the same seed.
+    /// Lets a run go on, and returns its new duration if it then shows the violation. It logs nothing.
+    pub(super) fn duration_that_shows(
+        &self,
+        short: &Outcome,
+        kind: ViolationKind,
+    ) -> Option<Duration> {
+        let run = |it: &Self| {
+            logging::muted(true, || it.run(short.run.seed)).map_err(|it| it.to_string())
+        };
+        let (longer, outcome) =
+            self.clone().with_fixed_duration(None).go_on(short, &run).ok()??;
+        outcome.verdict.first(kind).map(|_| longer.duration)
+    }
+
+    /// Lets a run go on if it has ended while an order was stale or held up, or too soon after a written fault. Returns
+    /// the longer scenario and its run, which begins with the same events. `run` runs a scenario under the same seed.
     ///
     /// # Errors
     ///
@@ -120,7 +131,8 @@ impl Scenario {
     ) -> Result<Option<(Self, Outcome)>, String> {
         let ends = self.ends_of_delays(short);
         let is_near = |end: &Duration| end.saturating_sub(self.duration) <= PATIENCE;
-        let freed = ends.iter().copied().filter(is_near).max().unwrap_or_default();
+        let felt = self.written_faults_felt_by(short);
+        let freed = ends.iter().copied().chain(felt).filter(is_near).max().unwrap_or_default();
         if freed <= self.duration && stale_orders(&short.run.history).is_empty() {
             return Ok(ends.iter().find(|it| !is_near(it)).map(|end| {
                 let (mut outcome, end) = (short.clone(), end.as_secs());
@@ -165,6 +177,14 @@ impl Scenario {
             }
             more = whole_seconds(more).saturating_mul(4);
         }
+    }
+
+    /// Returns when the servers can have failed over after the last written fault, and the next order can have ended.
+    fn written_faults_felt_by(&self, outcome: &Outcome) -> Option<Duration> {
+        let written = outcome.run.faults.iter().take(outcome.declared);
+        let began = written.filter_map(|it| it.began_at).max()?.elapsed();
+        let failover = self.backend.as_ref().and_then(Backend::replaces_after).unwrap_or_default();
+        (outcome.verdict.books.remaining > 0).then(|| sum([began, failover, self.turn()]))
     }
 
     /// Returns when each fault is over that holds up a client or a store. Such a client need not be stale yet: its

@@ -3,11 +3,12 @@
 //! A buyer's work is a sleep, and a sleep goes on during a pause. So 15 s of work with a pause of 29 s at their start
 //! take 29 s. Work that computes would take 44 s, and so does the sleep if the pause comes at its end.
 //!
-//! A renewed lease has a second bad moment: it is oldest just before a renewal.
+//! That run shows two more bad moments. A renewed lease is oldest just before a renewal. And a client that checks its
+//! lock before it writes is helpless between the check and the write.
 
 use std::time::Duration;
 
-use fencepost_faults::{Action, Fault, REQUESTER, Start, Trigger};
+use fencepost_faults::{Action, Fault, HOLDER, REQUESTER, Start, Trigger};
 use fencepost_models::lean::Order as _;
 use fencepost_models::note::Note;
 
@@ -15,7 +16,7 @@ use super::duration::whole_seconds;
 use super::{Outcome, Scenario};
 use crate::judge::{HoldEnd, ViolationKind, holds};
 use crate::world::history::{Event, History};
-use crate::world::{FaultOutcome, Role, logging};
+use crate::world::{FaultOutcome, Role, SimTime, logging};
 
 /// A moved pause begins this long before the end of the work.
 const LEAD: Duration = Duration::from_millis(1);
@@ -35,8 +36,8 @@ const STEPS: [&str; 7] = [
 ];
 
 impl Scenario {
-    /// Returns the scenario with its longest work, and with each written pause at the end of the work that it has met
-    /// in this run. `None` if that would lengthen no hold.
+    /// Returns the scenario with its longest work, and with each written pause at the end of the work of the hold
+    /// that it has met in this run. `None` if that would lengthen no hold.
     #[doc(hidden)]
     pub fn with_later_pauses(&self, outcome: &Outcome) -> Option<Self> {
         let mut moved: Vec<(usize, Trigger, &FaultOutcome)> = Vec::new();
@@ -52,13 +53,15 @@ impl Scenario {
         for (place, end, ran) in &moved {
             let in_same_work = moved.iter().filter(|it| it.1 == *end).map(|it| it.2);
             let lead = LEAD.min(ran.fault.length? / 2);
-            let after = (end.after - lead).saturating_add(paused_before(ran, in_same_work));
+            let after =
+                end.after.saturating_sub(lead).saturating_add(paused_before(ran, in_same_work));
             let fault = &mut later.faults[*place];
-            fault.action =
-                fault.action.renamed(|_| end.node.as_deref().unwrap_or(REQUESTER).to_owned());
+            if fault.action != ran.fault.action {
+                fault.action = fault.action.renamed(|_| REQUESTER.to_owned());
+            }
             fault.start = Start::When(Trigger { after, ..end.clone() });
             if self.uses_shop() {
-                let is_hold = self.is_hold_after(&end.event);
+                let is_hold = end.event == self.start_of_work();
                 let hold = later.shop.lock_use.hold.as_mut().filter(|_| is_hold);
                 *hold.unwrap_or(&mut later.shop.buyer.work) = (end.after, end.after);
             }
@@ -70,10 +73,49 @@ impl Scenario {
         Some(later)
     }
 
-    /// Returns the result of [`Scenario::with_later_pauses`] with each moved pause just before a renewal. `None` if
-    /// its run has no renewal in that work.
+    /// Returns the variations of a result of [`Scenario::with_later_pauses`] that its run suggests.
     #[doc(hidden)]
-    pub fn with_pauses_before_renewals(&self, written: &Self, outcome: &Outcome) -> Option<Self> {
+    pub fn with_sharper_pauses(&self, written: &Self, outcome: &Outcome) -> [Option<Self>; 2] {
+        [self.with_pauses_before_renewals(written, outcome), self.with_pauses_after_check(outcome)]
+    }
+
+    /// Moves the pauses after which a client has dropped its write to the last moment before that write.
+    fn with_pauses_after_check(&self, outcome: &Outcome) -> Option<Self> {
+        let pauses = &outcome.run.faults[..self.faults.len()];
+        let drops = |it: &FaultOutcome| self.drops_write(it, &outcome.run.history);
+        let first = pauses.iter().filter(|it| drops(it)).min_by_key(|it| it.began_at)?;
+        let delayed = |by: Duration| {
+            let mut delayed = self.clone();
+            for (fault, ran) in delayed.faults.iter_mut().zip(pauses) {
+                if let Start::When(it) = &mut fault.start
+                    && ran.fault.action == first.fault.action
+                {
+                    it.after = it.after.saturating_add(by);
+                }
+            }
+            delayed
+        };
+        // Only a run without these pauses knows when the write leaves.
+        let calm = logging::muted(true, || delayed(self.duration).run(outcome.run.seed)).ok()?;
+        let wait = next_request(first, &calm.run.history)?.saturating_since(first.began_at?);
+        Some(delayed(Duration::from_micros((wait.as_micros() as u64).checked_sub(1)?)))
+    }
+
+    /// Whether a client sends the store nothing more for the order in which it was paused.
+    fn drops_write(&self, pause: &FaultOutcome, history: &History) -> bool {
+        matches!(&pause.fault.action, Action::Pause { node } if !self.is_store(node))
+            && self.uses_shop()
+            && !self.lock.has_stock()
+            && pause.began_at.is_some()
+            && next_request(pause, history).is_none()
+    }
+
+    fn is_store(&self, node: &str) -> bool {
+        self.nodes().iter().any(|it| it.0 == node && it.1 == Role::Store)
+    }
+
+    /// Moves each moved pause to just before a renewal. `None` if the run has no renewal in that work.
+    fn with_pauses_before_renewals(&self, written: &Self, outcome: &Outcome) -> Option<Self> {
         let trigger = |place: usize| match &self.faults[place].start {
             Start::When(it) if self.faults[place] != written.faults[place] => Some((place, it)),
             _ => None,
@@ -96,7 +138,7 @@ impl Scenario {
         (sooner.faults != self.faults).then_some(sooner)
     }
 
-    /// Returns the first of these two scenarios that oversells.
+    /// Returns the first of these scenarios that oversells.
     pub(super) fn oversells_later(&self, outcome: &Outcome) -> Option<Self> {
         let (later, seed) = (self.with_later_pauses(outcome)?, outcome.run.seed);
         let oversells = |it: &Self| it.shows(seed, ViolationKind::Oversell);
@@ -104,7 +146,7 @@ impl Scenario {
             return Some(later);
         }
         let run = logging::muted(true, || later.run(seed)).ok()?;
-        later.with_pauses_before_renewals(self, &run).filter(oversells)
+        later.with_sharper_pauses(self, &run).into_iter().flatten().find(oversells)
     }
 
     /// Begins a sentence about the result of the moved pauses.
@@ -114,11 +156,11 @@ impl Scenario {
             self.faults.iter().zip(&written.faults).filter(|(later, written)| later != written);
         let starts = Vec::from_iter(moved.map(|it| it.0.start.to_string())).join(", and ");
         format!(
-            "the work went on during the pause. With the same pause at a later moment of the longest work ({starts})"
+            "the pause came at a lucky moment. With the same pause at a later moment of the longest work ({starts})"
         )
     }
 
-    /// Returns the end of the work in which a pause has begun.
+    /// Returns the end of the work of the hold in which a pause has begun.
     fn end_of_work(
         &self,
         written: &Fault,
@@ -129,49 +171,72 @@ impl Scenario {
         let Action::Pause { node } = &ran.fault.action else { return None };
         let (began, length) = ran.began_at.zip(ran.fault.length)?;
         let before = || history.notes().take_while(|it| it.1.at <= began);
-        let own = before().filter(|it| history.name(it.1.node) == node);
-        let (id, step, note) = own.filter(|it| STEPS.contains(&it.2.kind())).last()?;
-        let work = self.work_after(note, history)?;
-        let left =
-            work.checked_sub(began.saturating_since(step.at)).filter(|it| *it > LEAST_WORK)?;
+        // A paused store holds up whoever has the lock.
+        let is_store = self.is_store(node);
+        let steps = before().filter(|it| STEPS.contains(&it.2.kind()));
+        let (id, step, note) = steps
+            .filter(|it| match is_store {
+                true => !matches!(it.2, Note::Acquiring { .. }),
+                false => history.name(it.1.node) == node,
+            })
+            .last()?;
+        let event = match note {
+            // The grant of this holder is still under way.
+            Note::Acquiring { .. } if written.action.nodes() == [HOLDER] => self.start_of_work(),
+            Note::Acquired { .. } => self.start_of_work(),
+            Note::StockSeen { .. } | Note::LeaseChecked { .. } => note.kind(),
+            _ => return None,
+        };
+        let (work, is_before_work) = (self.work_after(event, history)?, event != note.kind());
+        let left = work.saturating_sub(began.saturating_since(step.at));
         let mut meanwhile =
             history.notes().filter(|it| it.1.at > began && it.1.at < began + length);
-        // This client writes at once after a rival's read. A later pause can do no more.
-        if length >= left && meanwhile.any(|it| matches!(it.2, Note::StockSeen { .. })) {
+        // A client that writes at once after a rival's read can do no worse.
+        let is_late_enough = left <= LEAST_WORK
+            || length >= left && meanwhile.any(|it| matches!(it.2, Note::StockSeen { .. }));
+        if !is_before_work && is_late_enough && !self.drops_write(ran, history) {
             return None;
         }
-        let is_named = written.action == ran.fault.action;
-        let alike = before().filter(|it| it.0 <= id && it.2.kind() == note.kind());
-        let nth = alike.filter(|it| !is_named || it.1.node == step.node).count() as u32;
+        let is_named = written.action == ran.fault.action && !is_store;
+        let alike = before().filter(|it| (is_before_work || it.0 <= id) && it.2.kind() == event);
+        let earlier = alike.filter(|it| !is_named || it.1.node == step.node).count() as u32;
         Some(Trigger {
             node: is_named.then(|| node.clone()),
-            event: note.kind().to_owned(),
-            nth,
+            event: event.to_owned(),
+            nth: earlier + u32::from(is_before_work),
             after: work,
         })
     }
 
-    /// Returns the longest work that follows a note.
-    fn work_after(&self, note: &Note, history: &History) -> Option<Duration> {
-        if !matches!(
-            note,
-            Note::Acquired { .. } | Note::StockSeen { .. } | Note::LeaseChecked { .. }
-        ) {
-            return None;
-        }
+    /// Returns the longest work that follows a kind of note.
+    fn work_after(&self, event: &str, history: &History) -> Option<Duration> {
         if !self.uses_shop() {
             // Only the run knows the user's own work. A pause after the longest hold would miss all others.
             let whole = holds(history).into_iter().filter(|it| it.ended_by == HoldEnd::Released);
             return whole.map(|it| it.until.saturating_since(it.from)).min();
         }
-        let hold = self.shop.lock_use.hold.filter(|_| self.is_hold_after(note.kind()));
+        let hold = self.shop.lock_use.hold.filter(|_| event == self.start_of_work());
         Some(hold.unwrap_or(self.shop.buyer.work).1)
     }
 
-    /// The holder of a permit reads no stock.
-    fn is_hold_after(&self, event: &str) -> bool {
-        event == if self.lock.permits() > 1 { "acquired" } else { "stock-seen" }
+    /// Returns the note after which a holder works. A user's own worker and the holder of a permit read no stock.
+    fn start_of_work(&self) -> &'static str {
+        if self.lock.permits() > 1 || !self.uses_shop() { "acquired" } else { "stock-seen" }
     }
+}
+
+/// Returns when a paused client next sends the store a request, unless it releases or loses its lock first.
+fn next_request(pause: &FaultOutcome, history: &History) -> Option<SimTime> {
+    let (began, nodes) = (pause.began_at?, pause.fault.action.nodes());
+    let later = history.records().iter().skip_while(|it| it.at < began);
+    let is_to_store = |event| matches!(event, Event::Sent(it) if history.role(history.message(it).to) == Some(Role::Store));
+    later
+        .filter(|it| nodes == [history.name(it.node)])
+        .take_while(|it| {
+            !matches!(history.note_of(it), Some(Note::Releasing { .. } | Note::LockLost { .. }))
+        })
+        .find(|it| is_to_store(it.event))
+        .map(|it| it.at)
 }
 
 /// Returns when the client has ended its longest silence towards the lock's servers, in whole milliseconds of the

@@ -7,7 +7,7 @@ use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 use std::time::Duration;
 
-use fencepost_faults::{Action, Plan};
+use fencepost_faults::{Action, Plan, show};
 use fencepost_models::note::Note;
 
 use super::Scenario;
@@ -77,7 +77,7 @@ impl Outcome {
     ///
     /// The number is 0, and the run could not have shown an oversale: it has ended
     /// before the first stale write, it has sold nothing, or one of the scenario's own faults could do nothing.
-    /// It also panics if one of its own pauses would oversell later in the work.
+    /// It also panics if one of its own pauses would oversell later in the work, or if a longer run would.
     /// `verdict.books.oversold()` has the number without this check.
     #[track_caller]
     pub fn oversold(&self) -> u64 {
@@ -95,9 +95,15 @@ impl Outcome {
         // A claim tries these runs itself.
         let scenario = &self.scenario.as_ref().filter(|_| !is_in_claim())?.0;
         let (seed, kind) = (self.run.seed, ViolationKind::Oversell);
+        if let Some(duration) = scenario.duration_that_shows(self, kind) {
+            return Some(format!(
+                "the run ends too soon. With a `duration` of {}, it oversells",
+                show(duration)
+            ));
+        }
         if let Some(later) = scenario.oversells_later(self) {
             return Some(format!(
-                "{}, it oversells. A `sweep` tries both moments",
+                "{}, it oversells. A `sweep` tries these moments",
                 later.moved_since(scenario)
             ));
         }
