@@ -22,6 +22,8 @@ pub struct Item {
 
 pub fn of(report: &CheckReport) -> Vec<GroupReport> {
     let calm = report.cases.iter().filter(|it| it.name == NO_FAULT.name);
+    let worst_calm =
+        calm.clone().max_by_key(|it| it.level).filter(|it| it.level > Level::NotJudged);
     let fails_alone = if calm.clone().any(|it| it.level == Level::LosesData) {
         Some("the lock loses data without any fault")
     } else {
@@ -33,6 +35,13 @@ pub fn of(report: &CheckReport) -> Vec<GroupReport> {
         let (level, cause) = match items(report, group).into_iter().next() {
             _ if fails_alone.is_some() && group != Group::Everyday => {
                 (Level::NotJudged, fails_alone.map(str::to_owned))
+            }
+            // A fault is not to blame for what happens without it.
+            Some(worst)
+                if group != Group::Everyday
+                    && worst_calm.is_some_and(|it| it.level == worst.level) =>
+            {
+                (worst.level, Some("the lock fails in the same way without any fault".to_owned()))
             }
             Some(worst) if worst.level > Level::NotJudged => (worst.level, Some(worst.summary)),
             _ if report.failure.is_some() => (Level::NotJudged, report.failure.clone()),

@@ -92,6 +92,12 @@ struct Candidate {
 }
 
 impl Candidate {
+    /// Whether it has a better level, or at least overlaps only under faults where the lock does so without any.
+    fn improves(&self, report: &CheckReport) -> bool {
+        self.level < report.level
+            || self.level == Level::Overlaps && report.fails_alone() && !self.fails_alone
+    }
+
     /// Returns the place of its protecting cure among those that come first.
     fn place_in(&self, protecting: &[usize]) -> Option<usize> {
         protecting.iter().position(|number| self.cures.iter().any(|it| it.number == *number))
@@ -133,6 +139,12 @@ impl Recent {
     }
 }
 
+impl CheckReport {
+    fn fails_alone(&self) -> bool {
+        self.cases.iter().any(|it| it.name == NO_FAULT.name && it.level > Level::NotJudged)
+    }
+}
+
 impl Check {
     pub(super) fn recommendation(
         &self,
@@ -162,7 +174,7 @@ impl Check {
         loop {
             let may_search = searches < MOST_WHOLE_SEARCHES && watch.events() <= self.budget.fix;
             open.retain(|it| it.found.is_some() || may_search);
-            open.retain(|it| it.level < report.level && !watch.is_stopped());
+            open.retain(|it| it.improves(report) && !watch.is_stopped());
             let goal = |it: &Candidate| {
                 it.place_in(&protecting).map_or(self.accepted, |_| Level::Overlaps)
             };

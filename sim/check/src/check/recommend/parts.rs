@@ -20,13 +20,14 @@ impl Check {
         report: &CheckReport,
         watch: &Watch,
     ) -> Vec<Cure> {
-        let fails_alone =
-            report.cases.iter().any(|it| it.name == NO_FAULT.name && it.level > Level::NotJudged);
         let removes_cause = |cure: &&Cure| {
             let alone = self.with_only(&cure.settings, best);
             alone.is_some_and(|it| self.level_without_faults(&it, watch) == Level::Holds)
         };
-        let cause = best.rest().filter(|_| fails_alone && best.cures.len() > 1).find(removes_cause);
+        let cause = best
+            .rest()
+            .filter(|_| report.fails_alone() && best.cures.len() > 1)
+            .find(removes_cause);
         let mut cures = best.cures.clone();
         cures
             .order_by_key(|it| (cause.is_none_or(|cause| cause.number != it.number), !it.protects));

@@ -73,6 +73,9 @@ fn result(report: &CheckReport) -> Option<String> {
     };
     let result = match it.level {
         Level::Holds => "With this fix, the lock holds.".to_owned(),
+        Level::Overlaps if report.level == Level::Overlaps => {
+            "With this fix, only a fault lets two clients act at once.".to_owned()
+        }
         Level::Overlaps => {
             // The store's token protects the data under any lock.
             let is_sure = it.is_confirmed || it.has_token_of_store;

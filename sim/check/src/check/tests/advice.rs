@@ -262,12 +262,14 @@ fn the_fix_begins_with_the_cause_and_has_no_needless_part() {
     for (settings, limits, changes, names_version) in [
         ("work=12s", "", &[lease, token][..], true),
         ("work=12s token_from=store", "", &[lease], false),
+        ("work=12s token_from=version", "", &[lease], false),
         ("work=12s", "everyday", &["lease of 32s"], false),
         ("work=2s shop.retries=1", "", &["store checks a version column"], false),
     ] {
         let check = check_of("redis-py", "", &format!("timeout=10s {settings}"), limits);
         let report = advised(&check.seeds(0..0).brief(true));
         let text = said(&report);
+        assert!(!text.contains("pause of 1 ms"), "{text}");
         assert_eq!(text.contains("A version column is enough"), names_version, "{text}");
         assert_eq!(report.recommendation.unwrap().changes, changes, "{text}");
     }
