@@ -3,7 +3,7 @@
     python3 tests/real/known_results                    the whole list, which takes hours
     python3 tests/real/known_results pairs/ drivers/rq  the programs whose names begin so
     python3 tests/real/known_results --part 2/8         the second of eight parts
-    python3 tests/real/known_results --sample TEXT      small programs or rows of a driver, which the text chooses; a minute at most
+    python3 tests/real/known_results --sample TEXT      small programs or rows of a driver, which the text chooses; about a minute
     python3 tests/real/known_results --check            runs nothing, and compares the list with the tests and the recordings
     python3 tests/real/known_results --write            adds their new results to the list
 

@@ -14,11 +14,15 @@ from choice import drawn
 
 from .suites import Program
 
-# Seconds of CPU time, with the installations. No program begins after the first limit, and none goes on after the second.
+# Seconds of CPU time, with the installations. Once a program is judged, no other begins after the first limit. Each stops at the second.
 LAST_START, BUDGET = 15, 60
 # A download that hangs takes no CPU time.
-MOST_ELAPSED = 120
+MOST_ELAPSED = 240
 TURNS = ["drivers", "programs", "more programs"]
+
+
+def is_small(program: Program) -> bool:
+    return program.name.startswith("programs/")
 
 
 def order(text: str, programs: list[Program]) -> list[Program]:
@@ -28,7 +32,7 @@ def order(text: str, programs: list[Program]) -> list[Program]:
         named = {it.name: it for it in some}
         return [named[name] for name in drawn(text, named, len(named))]
 
-    small = shuffled([it for it in programs if it.name.startswith("programs/")])
+    small = shuffled([it for it in programs if is_small(it)])
     drivers = shuffled([it for it in programs if it.rows])
     has_turn = not small or drawn(text, TURNS, 1) == ["drivers"]
     return (shuffled(drivers[0].rows) if drivers and has_turn else []) + small
@@ -66,7 +70,7 @@ def run_one(program: Program, fencepost: str, cpu_limit: float, deadline: float)
     try:
         while not answer.poll(0.5):
             if cpu_seconds(os.getpid()) > cpu_limit or time.monotonic() > deadline:
-                return "the time of the sample is over"
+                return "it takes too long for a sample"
         return answer.recv()
     finally:
         for ending in signal.SIGTERM, signal.SIGKILL:
@@ -76,16 +80,22 @@ def run_one(program: Program, fencepost: str, cpu_limit: float, deadline: float)
 
 
 def results(programs: list[Program], fencepost: str) -> Iterator[tuple[Program, list[str] | str, float]]:
-    start, deadline = cpu_seconds(os.getpid()), time.monotonic() + MOST_ELAPSED
+    start, is_any_judged, has_run_out = cpu_seconds(os.getpid()), False, False
     for program in programs:
         before = cpu_seconds(os.getpid())
-        if before > start + LAST_START or time.monotonic() > deadline:
+        if is_any_judged and before > start + LAST_START:
             return
-        yield program, run_one(program, fencepost, start + BUDGET, deadline), cpu_seconds(os.getpid()) - before
+        # The other rows of a driver would take as long.
+        if has_run_out and not is_small(program):
+            continue
+        result = run_one(program, fencepost, before + BUDGET, time.monotonic() + MOST_ELAPSED)
+        has_run_out |= isinstance(result, str)
+        is_any_judged |= not isinstance(result, str)
+        yield program, result, cpu_seconds(os.getpid()) - before
 
 
 def run(programs: list[Program], fencepost: str) -> bool:
-    """Returns whether a result was wrong."""
+    """Returns whether a result was wrong, or none was judged."""
     # `.ci/run` stops a lane by its process group, which the workers have left.
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     words = []
@@ -94,4 +104,4 @@ def run(programs: list[Program], fencepost: str) -> bool:
         print(f"{word} {program.name}, {seconds:.0f} s of CPU time", *lines, sep="\n", flush=True)
         words.append(word)
     print(f"{words.count('ok')} passed, {words.count('WRONG')} failed, {words.count('not judged')} not judged")
-    return "WRONG" in words
+    return "WRONG" in words or "ok" not in words
