@@ -23,12 +23,19 @@ pub const fn seeds_from(failing: u64, end: u64) -> Range<u64> {
 pub trait ByTier {
     /// Takes two seeds in `cargo test`, and `long` seeds in the second tier.
     fn sweep_by_tier(self, long: u64) -> Sweep;
+
+    /// Takes only one seed in `cargo test`, for a claim that is repeated over several large scenarios.
+    fn sweep_once_or(self, long: u64) -> Sweep;
 }
 
 impl ByTier for Scenario {
     fn sweep_by_tier(self, long: u64) -> Sweep {
         let sweep = self.sweep(seeds(2, long));
         if cfg!(long_tests) { sweep } else { sweep.sample() }
+    }
+
+    fn sweep_once_or(self, long: u64) -> Sweep {
+        if cfg!(long_tests) { self.sweep(0..long) } else { self.sweep(0..1).sample() }
     }
 }
 

@@ -63,7 +63,7 @@ fn redlock(scenario: &mut Scenario) -> &mut RedlockSettings {
 #[test]
 fn good_clocks_and_synced_votes_never_have_two_holders() {
     for servers in [3, 5, 7] {
-        with_faults(synced(servers), &PROMISED).sweep_by_tier(200).must_never(TwoHolders);
+        with_faults(synced(servers), &PROMISED).sweep_once_or(200).must_never(TwoHolders);
     }
 }
 
@@ -76,7 +76,7 @@ fn nor_do_they_however_the_nodes_are_asked_and_with_leases_that_are_extended() {
     ];
     for way in ways {
         let sale = synced(5).but(|s| way(redlock(s)));
-        with_faults(sale, &PROMISED).sweep_by_tier(100).must_never(TwoHolders);
+        with_faults(sale, &PROMISED).sweep_once_or(100).must_never(TwoHolders);
     }
 }
 

@@ -71,7 +71,7 @@ fn while_nothing_goes_wrong_every_lock_sells_what_there_is_and_no_more() {
     {
         for backend in [sentinels(), cluster()] {
             sale(lock.clone(), backend)
-                .sweep_by_tier(40)
+                .sweep_once_or(40)
                 .must_hold("a quiet sale is right", is_right);
         }
     }
@@ -260,7 +260,7 @@ fn once_all_is_healed_somebody_grants_the_lock_again() {
     for backend in [sentinels(), cluster()] {
         in_bad_times(backend, kinds)
             .but(|s| s.duration = Duration::from_secs(240))
-            .sweep_by_tier(40)
+            .sweep_once_or(40)
             .must_never(StuckLock);
     }
 }
