@@ -19,7 +19,7 @@ jobs:
       - run: cargo run -p first-look
       - run: cargo test
       - run: cargo install --locked --path sim
-      - run: .ci/manual commands --page README.md --fencepost ~/.cargo/bin/fencepost
+      - run: .ci/manual commands readme --page README.md --fencepost ~/.cargo/bin/fencepost
       # Under root, PostgreSQL runs as another user. So only this job starts it as users do. The runner's image has it.
       - name: Try a program with a real database
         working-directory: examples/try

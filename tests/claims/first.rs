@@ -3,7 +3,7 @@
 use fencepost::prelude::*;
 
 #[test]
-fn the_stores_token_stops_the_oversale() {
+fn a_database_token_prevents_overselling() {
     let sale = Scenario::redis(); // or sentinel(), redlock(), zookeeper()
     let found = sale.clone().sweep(0..300).must_find(ViolationKind::Oversell);
     insta::assert_snapshot!(found.story());

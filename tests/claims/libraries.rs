@@ -1,4 +1,4 @@
-//! The releases of lock libraries behave as docs/reference/libraries.md says. `tests/real/libraries.py` measures
+//! The releases of lock libraries behave as models/redis/FIDELITY.md says. `tests/real/libraries.py` measures
 //! node-redlock and redis-py on real servers.
 
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! What the release of Redis or Valkey changes for a lock: `docs/reference/releases.md`.
+//! What the release of Redis or Valkey changes for a lock: `models/redis/FIDELITY.md`.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -38,10 +38,7 @@ fn the_manual_has_the_table_of_the_code() {
         format!("| {} |{marks} {} |\n", feature.text(), feature.source())
     };
     let table: String = Feature::ALL.iter().map(row).collect();
-    assert!(
-        include_str!("../../docs/reference/releases.md").contains(&table),
-        "expected:\n{table}"
-    );
+    assert!(include_str!("../../models/redis/FIDELITY.md").contains(&table), "expected:\n{table}");
 }
 
 #[test]
@@ -131,11 +128,11 @@ fn both_take_writes(version: &str) -> usize {
     });
     let row = format!("| `{version}` | {down} | {won} | {count} of 100 runs | {longest} |");
     println!("{row}");
-    assert!(include_str!("../../docs/reference/releases.md").contains(&row), "{row}");
+    assert!(include_str!("../../models/redis/FIDELITY.md").contains(&row), "{row}");
     count
 }
 
-/// The ranges are the 95 % intervals of the real rates in `docs/reference/releases.md`.
+/// The ranges are the 95 % intervals of the real rates in `models/redis/FIDELITY.md`.
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn both_sides_of_a_cut_take_writes_as_often_as_on_real_servers() {

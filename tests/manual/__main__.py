@@ -7,19 +7,21 @@ commands  Each `fencepost` command in a `sh` or `console` block ends with exit c
           (`# exit code 1`). It prints the lines that follow it, in their order. `…` stands for any text.
           `.ci/try-programs` runs those that the workflow in docs/ci.md has too.
 figures   A number in a sentence or a table is that of an output or a source file, if a comment of its page names it.
-          figures.py has the form. All rows of the README's table agree with the lock report, and so do the counts of real libraries.
+          figures.py has the form. The levels and the counts of libraries agree with the lock report.
+readme    Each cell of the README's table is the result of its run.
+size      The README and the manual stay within their numbers of words.
 fixes     The printed fix loses no data, completes orders and needs each of its parts, for twelve libraries and settings that
           --sample draws. Only --all runs them.
-report    The lock report equals that of `fencepost check --all`, in two rows that --sample chooses. One of them is in the README.
-table     The tokens in one row of the README's table agree with new answers.
+report    The lock report equals that of `fencepost check --all`, in two rows that --sample chooses. One of them is in the next table.
+table     The levels of one library with tokens, in docs/reference/figures.md, equal those of new checks.
 defences  The table of the defences equals new runs. Only its page has the SQL that `check` prints.
 tokens    The tables of the store's token and of the version column equal new hunts and searches. Only --all and --row run them.
 
 The last four parts write their tables with --write. --row names single rows, and --all takes all. Other tests compare:
 
 .ci/rust-guide                the Rust code of the README and docs/rust.md, and its traces
-cargo test                    scenario-keys.md, the models' results in releases.md, and the answers in docs/class.md
-tests/real/databases          the gate, the report and the cure in docs/fix.md
+cargo test                    scenario-keys.md, the models' results in models/redis/FIDELITY.md, and the answers to the lab's tasks
+tests/real/databases          the Django shop's command, report and fix in docs/try.md
 examples/bring-your-own-lock  the doctest and the failing claim in its README
 
 No test compares CPU times, measurements of real products, the READMEs of hunt-at-scale and spring-shop, or other numbers that no
@@ -37,7 +39,9 @@ import figures
 import fixes
 import links
 import quotes
+import readme
 import report
+import size
 import table
 import tokens
 from choice import Choice, read_part
@@ -66,6 +70,8 @@ def main():
         "quotes": quotes.problems,
         "commands": lambda: commands.problems(fencepost, options.page),
         "figures": lambda: [*figures.problems(fencepost), *table.differences_from_report(), *evidence.problems()],
+        "readme": lambda: readme.problems(fencepost),
+        "size": size.problems,
         "fixes": lambda: fixes.problems(fencepost, choice),
         "report": lambda: report.problems(fencepost, choice),
         "table": lambda: table.problems(fencepost, choice),

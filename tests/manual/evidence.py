@@ -5,19 +5,17 @@ from collections.abc import Iterator
 
 from figures import in_digits
 from pages import read, rows
-from report import OF_README, locks
+from report import locks
 
 FIGURES = "docs/reference/figures.md"
 
 
 def problems() -> Iterator[str]:
     run = [name for name, row in locks().items() if row["evidence"].startswith("run")]
-    only_read = " and ".join(title for name, title in OF_README.items() if name not in run)
     compared = (line.split("\t") for line in read("tests/real/record/comparison.tsv").splitlines())
     milder = {tuple(it[:3]) for it in compared if "differs: `try` calls a lock stuck sooner" in it}
     for page, words in [
         ("README.md", f"{len(run)} of the {len(locks())} rows"),
-        ("README.md", f"as does the row for {only_read} above"),
         (FIGURES, f"In {len(milder)} rows the model is milder"),
     ]:
         if in_digits(words) not in in_digits(read(page)):

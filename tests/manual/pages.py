@@ -17,7 +17,7 @@ def files(*patterns):
 
 
 def manual():
-    return files("README.md", "docs/*.md")
+    return files("README.md", "docs/*.md", "models/*FIDELITY.md")
 
 
 def read(name):

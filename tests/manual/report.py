@@ -10,12 +10,7 @@ from choice import drawn
 from pages import CHECKOUT, read, rows
 
 PAGE = "docs/reference/lock-report.md"
-OF_README = {
-    "redislock@redis": "one Redis",
-    "redislock@sentinel": "Sentinel",
-    "redlock-5@independent": "RedLock",
-    "curator@zookeeper": "ZooKeeper",
-}
+ONE_OF_EACH_SYSTEM = ["redislock@redis", "redislock@sentinel", "pottery@independent", "curator@zookeeper"]
 SAMPLE = 1
 
 
@@ -37,7 +32,7 @@ def renewed(fencepost, names):
 def problems(fencepost, choice):
     listed = re.findall(r"^  (\S+) .*; on (.*)", fencepost.run("fencepost check").stdout, re.MULTILINE)
     known = [f"{name}@{it.removeprefix('redis-')}" for name, servers in listed for it in servers.split(", ")]
-    page = renewed(fencepost, choice.rows(known, drawn(choice.sample, OF_README, SAMPLE), SAMPLE))
+    page = renewed(fencepost, choice.rows(known, drawn(choice.sample, ONE_OF_EACH_SYSTEM, SAMPLE), SAMPLE))
     if choice.writes:
         (CHECKOUT / PAGE).write_text(page, encoding="utf-8")
     if lines := list(difflib.unified_diff(read(PAGE).splitlines(), page.splitlines(), PAGE, PAGE, n=0, lineterm="")):

@@ -1,4 +1,4 @@
-"""Measures on real Redis servers what docs/reference/libraries.md says about node-redlock and redis-py.
+"""Measures on real Redis servers what models/redis/FIDELITY.md says about node-redlock and redis-py.
 
     python3 tests/real/libraries.py node-redlock    needs `npm install` in tests/real/node, or NODE_PATH
     python3 tests/real/libraries.py redis-py        the release that this Python imports, 5 to 8

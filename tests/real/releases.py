@@ -1,4 +1,4 @@
-"""Compares the models with each release of Redis, Valkey and ZooKeeper that installs, and writes docs/reference/fidelity.md.
+"""Compares the models with each release of Redis, Valkey and ZooKeeper that installs, and writes models/FIDELITY.md.
 
 It takes the servers on the path and Debian's ZooKeeper. It installs the others into a folder: Redis and Valkey from
 conda-forge if there is a `micromamba`, and from PyPI the releases that conda-forge lacks. All servers listen on
@@ -21,7 +21,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 REPOSITORY = Path(__file__).resolve().parents[2]
-PAGE = REPOSITORY / "docs" / "reference" / "fidelity.md"
+PAGE = REPOSITORY / "models" / "FIDELITY.md"
 BEGIN, END = "<!-- tests/real/releases.py writes from here -->", "<!-- to here -->"
 
 CONDA = [f"redis-server={it}" for it in ("7.2", "7.4", "8.4", "8.6", "8.8")] + ["valkey-server=9.0", "valkey-server=9.1"]

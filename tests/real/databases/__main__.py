@@ -97,12 +97,12 @@ def procedure(level, ending):
 
 
 def example(level, says="", edit=("", "")):
-    """Runs the gate of docs/fix.md, and compares the report that it quotes."""
+    """Runs the Django shop's command in docs/try.md, and compares the report that it quotes."""
     with tempfile.TemporaryDirectory() as parent:
         folder = shutil.copytree(REPOSITORY / "examples/django-shop", Path(parent) / "shop")
-        lines = (REPOSITORY / "docs/fix.md").read_text().splitlines()
+        lines = (REPOSITORY / "docs/try.md").read_text().splitlines()
         views = folder / "shop/views.py"
-        line, report, _ = blocks("docs/fix.md", "text")
+        line, report, _ = blocks("docs/try.md", "text")
         # The copy that comes first, and so the stock, depends on the installation.
         report = re.sub(r"(?<=opy )\d|\d{3}", "…", report)
         if level == "holds":

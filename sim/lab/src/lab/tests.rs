@@ -356,7 +356,7 @@ fn the_lab_accepts_addresses_of_this_machine_alone() {
 
 #[test]
 fn the_example_of_the_manual_is_a_scenario_with_two_tasks() {
-    let page = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/reference/lab.md");
+    let page = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/class.md");
     let page = std::fs::read_to_string(page).unwrap();
     let example = page.split("```toml\n").nth(1).unwrap().split("```").next().unwrap();
     let start = || json!({"text": example});

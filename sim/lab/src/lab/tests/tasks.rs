@@ -146,7 +146,7 @@ fn each_task(mut visit: impl FnMut(&str, Value, &[&str])) {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn each_answer_has_its_control_in_view_and_stands_on_the_teachers_page() {
-    let mut tables = [("class.md", String::new()), ("reference/lab.md", String::new())];
+    let mut tables = [String::new(), String::new()];
     each_task(|lesson, page, solution| {
         let has =
             |menu: &str, it: &str| page["lesson"][menu].as_array().unwrap().contains(&json!(it));
@@ -179,13 +179,13 @@ fn each_answer_has_its_control_in_view_and_stands_on_the_teachers_page() {
         let typed = solution.iter().filter(|it| !it.starts_with("remove="));
         let answer = typed.map(in_words).collect::<Vec<_>>().join("; ");
         let is_further = !class::has(lessons::find(lesson).unwrap());
-        tables[usize::from(is_further)].1 +=
+        tables[usize::from(is_further)] +=
             &format!("| `{lesson}` | {} | {answer} |\n", page["task"]["number"]);
     });
-    for (name, table) in tables {
-        let page = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs").join(name);
-        let page = std::fs::read_to_string(page).unwrap();
-        assert!(page.contains(&table), "docs/{name} needs:\n{table}");
+    let page = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../seeds/tasks/README.md");
+    let page = std::fs::read_to_string(page).unwrap();
+    for table in tables {
+        assert!(page.contains(&table), "seeds/tasks/README.md needs:\n{table}");
     }
 }
 
