@@ -7,7 +7,7 @@ use crate::plan::{
 };
 
 /// Source: systemd, the default of `RestartSec`.
-const RESTART_TAKES: Duration = Duration::from_millis(100);
+pub const RESTART_TAKES: Duration = Duration::from_millis(100);
 
 /// The node that a fault hits. The world finds it when the fault begins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

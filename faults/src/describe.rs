@@ -4,10 +4,8 @@ use std::fmt;
 use std::time::Duration;
 
 use crate::kind::{Aim, Detail};
+use crate::names::IN_REPORTS;
 use crate::plan::{Action, Fault, Start, Trigger};
-
-/// Each pair has the word for a fault in reports, and its name in files, traces and JSON.
-pub const ALIASES: [[&str; 2]; 2] = [["cut", "partition"], ["one-way-cut", "one-way-partition"]];
 
 /// Returns a fault as a report says it. The text has to begin with the name of the fault's kind. No promise.
 ///
@@ -20,7 +18,7 @@ pub const ALIASES: [[&str; 2]; 2] = [["cut", "partition"], ["one-way-cut", "one-
 pub fn in_words(fault: impl fmt::Display) -> String {
     let text = fault.to_string();
     let worded = |[word, name]: &[&str; 2]| Some(format!("{word}{}", text.strip_prefix(name)?));
-    ALIASES.iter().find_map(worded).unwrap_or(text)
+    IN_REPORTS.iter().find_map(worded).unwrap_or(text)
 }
 
 /// Formats a duration in its largest whole unit: `90s`, `1500ms`, `250us`, `7ns`.

@@ -19,6 +19,7 @@ mod draw;
 pub mod group;
 mod kind;
 mod limits;
+mod names;
 mod plan;
 mod shrink;
 mod stage;

@@ -8,13 +8,15 @@ use fencepost_core::note::NOTE_KINDS;
 use super::document::Document;
 use super::keys::{Keys, Row, written, written_inline};
 use super::nodes::{FailoverTarget, Group, MessageName, Node, Nodes};
-use super::problem::{Problem, quoted};
+use super::problem::{Problem, quoted, same_name};
 use super::table::Table;
 use super::types::{Accepts, Maybe, Time, Type};
 use super::value::Value;
 use super::write::string;
+use crate::calls::RESTART_TAKES;
 use crate::describe::show_signed;
 use crate::kind::{Aim, Detail, Details, FaultKind, NOTHING};
+use crate::names::RESTART;
 use crate::plan::{Fault, Groups, HOLDER, MASTER, Plan, REQUESTER, REST, Start, Trigger};
 
 /// The shortest time that is one.
@@ -186,7 +188,8 @@ fn one_node<T: Type<Value = String>>(
 fn read_fault(mut table: Table<'_>, nodes: Nodes<'_>) -> Option<Fault> {
     let kinds = FaultKind::list().iter().copied().filter(|kind| kind.in_files() == *kind);
     let kinds: Vec<_> = kinds.map(|kind| (kind.as_str(), kind)).collect();
-    let kind = table.required("kind", "kind = \"pause\"")?.one_of("kind of fault", &kinds)?;
+    let name = table.required("kind", "kind = \"pause\"")?;
+    let kind = name.one_of("kind of fault", &kinds)?;
     let begins = check_start(&mut table) & check_length(&mut table, kind);
     let mut draft = Draft::new(kind);
     let mut keys = Keys::reading(&mut table);
@@ -195,8 +198,11 @@ fn read_fault(mut table: Table<'_>, nodes: Nodes<'_>) -> Option<Fault> {
     let is_good = is_read && draft.check(&mut table, nodes);
     table.finish();
     let start = draft.at.map(Start::At).or(draft.when.map(Start::When));
+    // A crash without a length lasts for ever, which is no restart.
+    let is_restart = name.as_str().is_some_and(|name| same_name(name, [RESTART]).is_some());
+    let length = draft.length.or(is_restart.then_some(RESTART_TAKES));
     let action = draft.kind.action(draft.whom, draft.details);
-    Some(Fault { start: start?, length: draft.length, action }).filter(|_| is_good && begins)
+    Some(Fault { start: start?, length, action }).filter(|_| is_good && begins)
 }
 
 /// A fault begins at a time or when something happens.

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use fencepost_core::lean::Order as _;
 
-use crate::describe::ALIASES;
+use crate::names::others;
 
 /// One error in a file, with its place.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -81,7 +81,8 @@ fn near_miss_of<'a>(name: &str, names: &mut dyn Iterator<Item = &'a str>) -> Opt
 }
 
 /// Returns the name that equals `name` apart from letter case and from `-`, `_` and spaces between
-/// words. An exact match comes first. `None` if several names match.
+/// words. An exact match comes first. `None` if several names match. The name of a fault also matches
+/// the other names of that fault.
 ///
 /// ```
 /// use fencepost_faults::toml::same_name;
@@ -94,18 +95,27 @@ pub fn same_name<'a, I>(name: &str, names: I) -> Option<&'a str>
 where
     I: IntoIterator<Item = &'a str, IntoIter: Clone>,
 {
-    let mut names = names.into_iter();
+    let names = names.into_iter();
     // Nearly every name is written exactly, and there may be very many.
     if let Some(known) = names.clone().find(|known| *known == name) {
         return Some(known);
     }
-    let alias =
-        ALIASES.iter().find_map(|pair| Some(pair[1 - pair.iter().position(|it| *it == name)?]));
-    only_alike(name, &mut names.clone()).or_else(|| names.find(|known| Some(*known) == alias))
+    only_alike(name, &mut names.clone()).or_else(|| same_fault(name, &mut names.clone()))
+}
+
+fn same_fault<'a>(name: &str, names: &mut dyn Iterator<Item = &'a str>) -> Option<&'a str> {
+    let others: Vec<&str> = others(&|it| is_alike(it, name)).collect();
+    let ranked =
+        names.filter_map(|known| Some((others.iter().position(|it| *it == known)?, known)));
+    ranked.min().map(|(_, known)| known)
+}
+
+fn is_alike(one: &str, other: &str) -> bool {
+    letters(one).eq(letters(other))
 }
 
 fn only_alike<'a>(name: &str, names: &mut dyn Iterator<Item = &'a str>) -> Option<&'a str> {
-    let mut alike = names.filter(|known| letters(known).eq(letters(name)));
+    let mut alike = names.filter(|known| is_alike(known, name));
     let known = alike.next()?;
     alike.next().is_none().then_some(known)
 }

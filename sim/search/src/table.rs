@@ -83,16 +83,6 @@ pub const MINORITY_CUT_OFF: Row = Row {
 
 pub const ONLY_BY_NAME: [Row; 3] = [SIGTERM, NO_ANSWER, MINORITY_CUT_OFF];
 
-/// The names that `try --faults` and scenario files have for a fault, each with that of its rows.
-pub const OTHER_NAMES: [(&str, &str); 6] = [
-    ("partition", CUT.name),
-    ("clock-jump", SERVER_AHEAD.name),
-    ("crash", HOLDER_KILLED.name),
-    ("drop-connection", "connection-reset"),
-    ("restart", KILLED.name),
-    ("failover", "planned-failover"),
-];
-
 const fn of_master(name: &'static str, in_words: &'static str, act: Act) -> Row {
     Row { act, target: Target::Master, needs: &[Need::Successor], ..Row::named(name, in_words) }
 }

@@ -27,6 +27,7 @@ mod overwrite;
 mod progress;
 mod resume;
 mod run;
+mod scenario_search;
 mod scenarios;
 mod schema;
 #[cfg(unix)]

@@ -4,26 +4,31 @@ use std::collections::BTreeSet;
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
-use miette::miette;
+use fencepost_faults::toml::quoted;
+use miette::{Report, miette};
 
 use super::output::{self, Out};
+use super::scenario_search::Query;
 use super::{Ending, Failed, source};
 use crate::corpus::{self, Known};
 use crate::scenario::Scenario;
 
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// The scenario to print, or the group to list, such as `redis/`. Without it, the command lists all groups.
-    name: Option<PathBuf>,
+    /// The scenario to print, the group to list (`redis/`), or words to search for (`split brain`). Without it, the command lists all
+    /// scenarios.
+    #[arg(value_name = "NAME|WORDS")]
+    name: Vec<PathBuf>,
     /// Writes the scenario to this file, for you to change.
     #[arg(long, value_name = "FILE", requires = "name", value_parser = output::scenario_file())]
     out: Option<PathBuf>,
 }
 
 pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
-    let Some(name) = &arguments.name else {
-        output::to_stdout(|out| list(out, &groups(|_| true)))?;
-        return Ok(Ending::AsExpected);
+    let name = match arguments.name.as_slice() {
+        [] => return print(&|_, _| true),
+        [name] => name,
+        _ => return search(arguments, None),
     };
     let named = groups_named(name);
     let shown = name.display();
@@ -34,6 +39,7 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
                 eprintln!("`fencepost scenarios {shown}/` lists the group of this name.");
             }
         }
+        Err(error) if named.is_empty() && !is_path(name) => return search(arguments, Some(error)),
         Err(error) if named.is_empty() => return Err(error.into()),
         Err(_) if arguments.out.is_some() => {
             let help = format!("name one of those that `fencepost scenarios {shown}` lists");
@@ -43,8 +49,36 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
             )
             .into());
         }
-        Err(_) => output::to_stdout(|out| list(out, &named))?,
+        Err(_) => return print(&|known, _| named.contains(known.group)),
     }
+    Ok(Ending::AsExpected)
+}
+
+fn is_path(name: &Path) -> bool {
+    let text = output::with_slashes(name);
+    text.contains('/')
+        || text.ends_with(".toml")
+        || source::file(name).is_some_and(|it| it.is_file())
+}
+
+/// Lists the scenarios that match the words. `unknown` is the error for a single word, which may be a misspelt name.
+fn search(arguments: &Arguments, unknown: Option<Report>) -> Result<Ending, Failed> {
+    let words = Vec::from_iter(arguments.name.iter().map(|it| it.to_string_lossy())).join(" ");
+    let (query, shown) = (Query::new(&words), quoted(&words));
+    if !read_all().any(|(known, scenario)| query.matches(known, &scenario)) {
+        let help = "try fewer words; `fencepost scenarios` lists all scenarios";
+        let none = || miette!(help = help, "no scenario matches {shown}");
+        return Err(unknown.filter(|_| !words.contains(' ')).unwrap_or_else(none).into());
+    }
+    if arguments.out.is_some() {
+        let help = "leave out `--out` to list the matching scenarios, then name one";
+        return Err(miette!(help = help, "{shown} is no scenario, and `--out` writes one").into());
+    }
+    print(&|known, scenario| query.matches(known, scenario))
+}
+
+fn print(is_wanted: &dyn Fn(&Known, &Scenario) -> bool) -> Result<Ending, Failed> {
+    output::to_stdout(|out| list(out, is_wanted))?;
     Ok(Ending::AsExpected)
 }
 
@@ -52,26 +86,29 @@ fn all() -> impl Iterator<Item = &'static Known> {
     corpus::scenarios().iter().chain(corpus::hunts())
 }
 
-fn groups(is_wanted: impl Fn(&str) -> bool) -> BTreeSet<&'static str> {
-    all().map(|known| known.group).filter(|group| is_wanted(group)).collect()
+fn read_all() -> impl Iterator<Item = (&'static Known, Scenario)> {
+    all().filter_map(|known| Some((known, Scenario::from_toml(known.name, known.toml).ok()?)))
 }
 
 /// Returns the groups that have `name` in their path: `redis`, `sentinel/` or `seeds/redis/sentinel`.
 fn groups_named(name: &Path) -> BTreeSet<&'static str> {
     let name = output::with_slashes(name).to_lowercase();
     let name = format!("/{}/", name.trim_start_matches("./").trim_end_matches('/'));
-    groups(|group| format!("/seeds/{group}/").contains(&name))
+    all()
+        .map(|known| known.group)
+        .filter(|group| format!("/seeds/{group}/").contains(&name))
+        .collect()
 }
 
-fn list(out: &mut Out<'_>, groups: &BTreeSet<&str>) -> io::Result<()> {
-    let read =
-        |known: &'static Known| Some((known, Scenario::from_toml(known.name, known.toml).ok()?));
-    let scenarios: Vec<(&Known, Scenario)> = all().filter_map(read).collect();
+fn list(out: &mut Out<'_>, is_wanted: &dyn Fn(&Known, &Scenario) -> bool) -> io::Result<()> {
+    let scenarios: Vec<(&Known, Scenario)> = read_all().collect();
+    let wanted = Vec::from_iter(scenarios.iter().filter(|(known, it)| is_wanted(known, it)));
+    let groups = BTreeSet::from_iter(wanted.iter().map(|(known, _)| known.group));
     let width = all().map(|known| known.name.len()).max().unwrap_or_default() + 2;
     let (hunts, others): (Vec<&str>, Vec<&str>) =
         groups.iter().partition(|group| **group == "hunts");
     for (heading, groups) in [
-        ("Known failures, with their cures indented below them: `fencepost run NAME`", others),
+        ("Known failures, with their fixes indented below them: `fencepost run NAME`", others),
         ("Scenarios with random faults: `fencepost hunt NAME`", hunts),
     ] {
         if !groups.is_empty() {
@@ -79,7 +116,7 @@ fn list(out: &mut Out<'_>, groups: &BTreeSet<&str>) -> io::Result<()> {
         }
         for group in groups {
             writeln!(out, "{group}/")?;
-            let members = || scenarios.iter().filter(|(known, _)| known.group == group);
+            let members = || wanted.iter().filter(|(known, _)| known.group == group);
             let is_cure_of =
                 |cure: &Scenario, it: &Known| cure.cures.iter().any(|name| name == it.name);
             for (known, scenario) in members() {
@@ -94,6 +131,9 @@ fn list(out: &mut Out<'_>, groups: &BTreeSet<&str>) -> io::Result<()> {
             writeln!(out)?;
         }
     }
-    writeln!(out, "`fencepost scenarios GROUP/` lists one group.")?;
+    writeln!(
+        out,
+        "`fencepost scenarios GROUP/` lists one group, and `fencepost scenarios WORDS` searches."
+    )?;
     writeln!(out, "`fencepost scenarios NAME --out FILE` writes one to a file that you can change.")
 }

@@ -255,11 +255,14 @@ fn read_faults(text: &str) -> Result<Faults, String> {
     if same_name(text.trim(), ["none", "no-fault"]).is_some() {
         return Ok(faults);
     }
-    cases.retain(|name| name.parse::<Trouble>().is_err());
+    let troubles = || Trouble::list().iter().map(|it| it.as_str());
+    cases.retain(|name| troubles().all(|it| it != *name));
     for name in text.split(',') {
-        match (name.parse(), same_name(name.trim(), cases.iter().copied())) {
-            (Ok(trouble), _) => faults.troubles.push(trouble),
+        // A case keeps its own name until the servers are known: see `Faults::on`.
+        let meant = same_name(name.trim(), troubles().chain(cases.iter().copied()));
+        match (name.parse(), meant.filter(|it| cases.contains(it))) {
             (_, Some(case)) => faults.cases.push(case),
+            (Ok(trouble), None) => faults.troubles.push(trouble),
             (Err(error), None) => {
                 return Err(format!(
                     "{error}; the cases are {}; `none` alone means no fault, and `--assume everyday` tries that group",

@@ -3,6 +3,7 @@
 use std::fs;
 use std::path::Path;
 
+use fencepost::check::Assumed;
 use fencepost::corpus;
 use fencepost::scenario::Scenario;
 
@@ -169,4 +170,54 @@ fn check_takes_a_list_with_commas_and_the_options_of_a_pool() {
         super::line("check shedlock --set connectionTimeout=5000 --set autoCommit=true --about");
     let (out, error) = super::said(&pool);
     assert!(format!("{out}{error}").contains("the model's key `auto_commit`"), "{out}{error}");
+}
+
+#[test]
+fn words_find_scenarios_by_their_texts_and_by_their_faults() {
+    let empty = folder("names/search");
+    for (words, found, left_out) in [
+        (&["failover"][..], "sentinel-lost-lock", "paused-holder"),
+        (&["split brain"], "sentinel-minority", "sentinel-lost-lock"),
+        (&["partition"], "etcd-cut-off-holder", "paused-holder"),
+        (&["consul", "GC", "pause"], "consul-paused-holder", "paused-holder"),
+    ] {
+        let (code, listed, error) = fencepost(&empty, &[&["scenarios"], words].concat());
+        assert_eq!(code, Some(0), "{error}");
+        let has = |name| listed.contains(&format!("  {name} "));
+        assert!(has(found) && !has(left_out), "{words:?}: {listed}");
+    }
+    for (words, reason) in [
+        (&["split", "pea"][..], "no scenario matches `split pea`"),
+        (&["paused-holdr"], "did you mean `paused-holder`?"),
+        (&["failover", "--out", "mine.toml"], "`failover` is no scenario"),
+    ] {
+        let (code, _, error) = fencepost(&empty, &[&["scenarios"], words].concat());
+        assert!(code == Some(2) && error.contains(reason), "{words:?}: {error}");
+    }
+}
+
+#[test]
+fn another_name_of_a_fault_or_a_backend_gives_the_same_result() {
+    let empty = folder("names/other-names");
+    for (line, name, other) in [
+        ("run restart-without-persistence --format jsonl --set faults.1.kind=", "crash", "restart"),
+        ("run redlock-drift --format jsonl --set backend.kind=", "redis-independent", "redlock"),
+        ("run single-redis --format jsonl --set random_faults.kinds=", "crash", "server-killed"),
+        ("exhaust race --max-faults 0 --kinds ", "drop-connection", "connection-reset"),
+        ("compare --cell set-nx:", "drop-connection", "Connection_Reset"),
+        ("check redsync --about --on ", "independent", "redlock"),
+    ] {
+        let [expected, given] = [name, other].map(|name| {
+            let line = format!("{line}{name}");
+            let (code, result, error) = fencepost(&empty, &Vec::from_iter(line.split(' ')));
+            assert!(matches!(code, Some(0 | 1)) && !result.is_empty(), "{line}: {error}");
+            result
+        });
+        assert_eq!(given, expected, "{line}{other}");
+    }
+    let assumed = |text: &str| text.parse::<Assumed>().expect("limits");
+    assert_eq!(
+        assumed("gc-pause=1s,network-partition=2s,clock-jump=3s,restart=never"),
+        assumed("pause=1s,cut=2s,clock=3s,server-killed=never")
+    );
 }

@@ -62,7 +62,7 @@ impl System for Independent {
     const NAME: &'static str = "redis-independent";
     const IN_WORDS: Option<&'static str> = Some("independent Redis servers");
     const HEADING: &'static str = "Several Redis servers";
-    const ALSO: &'static [&'static str] = &["independent"];
+    const ALSO: &'static [&'static str] = &["independent", "redlock"];
     const PRODUCT: Option<&'static str> = Some(super::PRODUCT);
     const CURRENT: Option<&'static str> = Some(super::CURRENT);
     const GRANTS: &'static [&'static str] = super::GRANTS;

@@ -30,6 +30,7 @@ impl System for Single {
     type Settings = RedisSettings;
 
     const NAME: &'static str = "redis";
+    const ALSO: &'static [&'static str] = &["single-redis"];
     const IN_WORDS: Option<&'static str> = Some("one Redis");
     const HEADING: &'static str = "Redis";
     const PRODUCT: Option<&'static str> = Some(super::PRODUCT);

@@ -8,9 +8,7 @@ use fencepost_faults::FaultLimits;
 use fencepost_faults::toml::same_name;
 use fencepost_product::Group;
 use fencepost_search::Limits;
-use fencepost_search::table::{
-    EVERYDAY, KILLED, MASTER_DIES, NO_FAULT, OTHER_NAMES, POWER_LOSS, SERVER_DOWN,
-};
+use fencepost_search::table::{EVERYDAY, KILLED, MASTER_DIES, NO_FAULT, POWER_LOSS, SERVER_DOWN};
 
 use super::margin::SizedFault;
 use super::question::time::Typed;
@@ -92,10 +90,8 @@ impl Assumed {
 
     fn add(&mut self, name: &str, value: &str) -> Result<(), String> {
         let is = |known: &str| same_name(name, [known]).is_some();
-        let other = OTHER_NAMES.into_iter().find(|it| is(it.0)).map(|it| it.1);
         let is_meant = |known: &str| {
             is(known)
-                || other == Some(known)
                 || name.strip_suffix("-*").is_some_and(|it| known.split('-').next() == Some(it))
         };
         let rows = case::all().into_iter().chain(lost_lock::ROWS);

@@ -4,7 +4,7 @@
 
 use fencepost_faults::toml::same_name;
 use fencepost_search::Depth;
-use fencepost_search::table::{ALL_LIMITS, OTHER_NAMES, ROWS, comes_with};
+use fencepost_search::table::{ALL_LIMITS, ROWS, comes_with};
 
 use super::findings::Search;
 use super::lost_lock::{self, LostLock};
@@ -37,8 +37,6 @@ impl Check {
 
 /// Returns the margin or case that a name means. A group, the sum of the limits and a random run depend on all other results.
 fn searched_alone(name: &str) -> Option<&'static str> {
-    let other = OTHER_NAMES.into_iter().find(|it| same_name(name, [it.0]).is_some());
-    let name = other.map_or(name, |it| it.1);
     let cases = case::all().into_iter().map(|row| row.name);
     let mut all = cases.chain(SizedFault::ALL.map(SizedFault::as_str)).chain(of_lost_lock());
     all.find(|it| *it != ALL_LIMITS.name && same_name(name, [*it]).is_some())

@@ -259,8 +259,6 @@ impl CheckReport {
         let group = Group::ALL.into_iter().find(|it| same_name(name, [it.as_str()]).is_some());
         let worst = group.and_then(|it| groups::items(self, it).into_iter().next());
         let name = worst.as_ref().map_or(name, |it| &it.name);
-        let mut others = fencepost_search::table::OTHER_NAMES.into_iter();
-        let name = others.find(|it| same_name(name, [it.0]).is_some()).map_or(name, |it| it.1);
         let name = same_name(name, runs.iter().map(|run| run.0.as_str()))?;
         runs.iter().find(|run| run.0 == name).map(|run| run.2)
     }

@@ -2,6 +2,7 @@
 //! page would end in a refusal.
 
 use fencepost_faults::show;
+use fencepost_faults::toml::same_name;
 use toml_edit::{Array, DocumentMut, Item, Table, TableLike, Value, value};
 
 use super::change::retain_faults;
@@ -157,7 +158,8 @@ fn part_sides(fault: &mut dyn TableLike) -> bool {
         rest.retain(|name| !first.contains(name));
         if rest.is_empty() {
             fault.remove(other);
-            return fault.get("kind").and_then(Item::as_str) != Some("hold-message");
+            let kind = fault.get("kind").and_then(Item::as_str).unwrap_or_default();
+            return same_name(kind, ["hold-message"]).is_none();
         }
         if rest.len() < before {
             *second = list(&rest);

@@ -90,8 +90,8 @@ impl Backend {
     /// Returns the backend with that name, with its default settings, or `None` if the name is
     /// unknown.
     ///
-    /// `redis-` can be left out: `sentinel` means `redis-sentinel`. `postgres`, `pg` and `zk` work
-    /// too. Upper and lower case are the same.
+    /// `redis-` can be left out: `sentinel` means `redis-sentinel`. `redlock`, `single-redis`, `mariadb`,
+    /// `postgres`, `pg` and `zk` work too. Upper and lower case are the same.
     ///
     /// ```
     /// use fencepost::scenario::Backend;

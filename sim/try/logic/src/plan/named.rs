@@ -7,11 +7,12 @@
 use std::time::Duration;
 
 use fencepost_faults::group;
+use fencepost_faults::toml::same_name;
 use fencepost_product::{Act, Need, Row, Target, Then};
 use fencepost_search::Facts;
 use fencepost_search::table::{
-    CUT, CUT_OFF, HOLDER_KILLED, KILLED, LATE_WRITE, MINORITY_CUT_OFF, OTHER_NAMES, PAUSE,
-    SERVER_AHEAD, SERVER_DOWN,
+    CUT, CUT_OFF, HOLDER_KILLED, KILLED, LATE_WRITE, MINORITY_CUT_OFF, PAUSE, ROWS, SERVER_AHEAD,
+    SERVER_DOWN,
 };
 use serde::{Deserialize, Serialize};
 
@@ -93,8 +94,8 @@ impl Named {
 
     /// Returns the name that the table has for this fault, if a search makes it in virtual time.
     pub fn case(self) -> Option<&'static str> {
-        let other = OTHER_NAMES.into_iter().find(|(own, _)| *own == self.name());
-        other.map(|(_, case)| case).or_else(|| self.kills_master().then(|| self.name()))
+        let case = same_name(self.name(), ROWS.iter().map(|row| row.name));
+        case.filter(|case| *case != self.name() || self.kills_master())
     }
 
     /// Returns the cases of that search on these servers.

@@ -3,7 +3,6 @@
 use std::fmt;
 use std::str::FromStr;
 
-use fencepost_faults::group;
 use fencepost_faults::toml::same_name;
 use fencepost_try_logic::plan::Named;
 
@@ -131,14 +130,11 @@ fn names() -> String {
 impl FromStr for Trouble {
     type Err = UnknownTrouble;
 
-    /// Reads a name. `cut` and `network-cut` mean `partition`.
+    /// Reads any name of the fault: `cut` means `partition`, and `server-killed` means `restart`.
     fn from_str(text: &str) -> Result<Self, UnknownTrouble> {
-        let aliases = [("cut", Self::Partition), (group::NETWORK.name, Self::Partition)];
-        let named = Self::list().iter().map(|trouble| (trouble.as_str(), *trouble));
-        let all = named.chain(aliases);
-        let name = same_name(text.trim(), all.clone().map(|(name, _)| name));
-        let meant = all.into_iter().find(|(known, _)| Some(*known) == name);
-        meant.map(|(_, trouble)| trouble).ok_or_else(|| UnknownTrouble(text.to_owned()))
+        let name = same_name(text.trim(), Self::list().iter().map(|it| it.as_str()));
+        let meant = Self::list().iter().copied().find(|it| Some(it.as_str()) == name);
+        meant.ok_or_else(|| UnknownTrouble(text.to_owned()))
     }
 }
 
@@ -152,7 +148,9 @@ mod tests {
             assert_eq!(trouble.as_str().parse(), Ok(trouble));
         }
         assert_eq!("Network_Cut".parse(), Ok(Trouble::Partition));
-        let error = "clock-jump".parse::<Trouble>().unwrap_err().to_string();
-        assert!(error.contains("clock-jump") && error.contains("drop-connection"), "{error}");
+        assert_eq!("clock-jump".parse(), Ok(Trouble::Clock));
+        assert_eq!("server-killed".parse(), Ok(Trouble::Restart));
+        let error = "slow-disk".parse::<Trouble>().unwrap_err().to_string();
+        assert!(error.contains("slow-disk") && error.contains("drop-connection"), "{error}");
     }
 }
