@@ -1,7 +1,7 @@
 //! fencepost tests distributed locks: it runs clients, lock servers and a shop in a deterministic
-//! simulation, and injects faults such as process pauses, crashes, network cuts and wrong clocks. A
-//! judge reports when two clients hold the same lock, and whether fencing tokens keep the shop from
-//! selling more than it has.
+//! simulation, and injects faults such as process pauses, crashes, network partitions and wrong clocks.
+//! It reports when two clients hold the same lock, which breaks mutual exclusion, and whether fencing
+//! tokens keep the shop from overselling.
 //!
 //! This is a whole test:
 //!
@@ -14,8 +14,8 @@
 //! sale.with_token(TokenFrom::Store).sweep(0..50).must_never(ViolationKind::Oversell);
 //! ```
 //!
-//! The first claim says that a shop with a Redis lock sells a piece twice under random faults. The second says that
-//! a fencing token from the store prevents that. A claim that does not hold panics. It prints the seed, the steps of the
+//! The first assertion says that a shop with a Redis lock sells an item twice under random faults. The second says that
+//! a fencing token from the store, the shop's database, prevents that. An assertion that fails panics. It prints the seed, the steps of the
 //! failure and the command that replays it, and it writes an HTML page of the run. See [`claim`].
 //!
 //! The crate `fencepost-test` tests your unchanged tokio code.
@@ -29,15 +29,15 @@
 //! | change the settings of a lock | [`models`] |
 //! | say which faults happen, and when | [`faults`] |
 //! | load a scenario that comes with fencepost | [`corpus`] |
-//! | state in a test which violations must or must never occur | [`claim`] |
+//! | assert which violations must or must never occur | [`claim`] |
 //! | test **your own lock**, server or store | [`own`] |
 //! | ask whether a **lock library** is safe | [`check`] |
-//! | judge a **real program** in any language | [`trial`] |
-//! | look up what a verdict means, or add a law of your own | [`judge`], [`world`] |
+//! | test a **real program** in any language | [`trial`] |
+//! | look up what a verdict means, or add an invariant of your own | [`judge`], [`world`] |
 //! | read a run as a timeline, a page for a browser, JSON, or traces for other tools | [`report`] |
 //! | check that a run repeats exactly | [`determinism`] |
 //!
-//! These pages leave out the internals. Those of earlier releases keep compiling. A new item that
+//! These pages leave out internal items. Code that uses those of an earlier release keeps compiling. A new item that
 //! is not on these pages can change in any release.
 //!
 //! The command `fencepost` does the same from a shell: see `fencepost --help`.
@@ -53,7 +53,7 @@
 //! milliseconds.
 //!
 //! In this scenario, a buyer takes a lock for ten seconds and reads the stock. Then its process is
-//! paused for fifteen seconds. Afterwards it sells a piece that another buyer has sold in the
+//! paused for fifteen seconds. Afterwards it sells an item that another buyer has sold in the
 //! meantime:
 //!
 //! ```

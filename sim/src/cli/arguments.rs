@@ -15,7 +15,7 @@ use crate::counterfactual::Setting;
 use crate::hunt::Shard;
 use crate::judge::ViolationKind;
 
-/// Tests distributed locks: runs them in a simulation under pauses, crashes, network cuts and wrong clocks, and shows when
+/// Tests distributed locks: runs them in a simulation under pauses, crashes, network partitions and wrong clocks, and shows when
 /// two clients hold the same lock.
 #[derive(Parser)]
 #[command(
@@ -23,15 +23,15 @@ use crate::judge::ViolationKind;
     max_term_width = 100,
     after_help = "\
 First steps:
-  fencepost demo paused-holder         see a lock fail, and its cure
+  fencepost demo paused-holder         see a lock fail, and its fix
   fencepost lab paused-holder          solve its task in the browser
   fencepost check redis-py             is this lock safe, and what would help?
-  fencepost try -- python3 worker.py   judge your own program
+  fencepost try -- python3 worker.py   test your own program
   fencepost new my-lock.toml           describe your own lock
   fencepost hunt my-lock.toml          look for failures
 
 Exit codes: 0 the result is as expected, 1 it is not, 2 wrong input or a failure of fencepost,
-3 two runs of one seed differed, 4 check or try could not judge, 130 interrupted.
+3 two runs of one seed differed, 4 check or try was inconclusive, 130 interrupted.
 RUST_LOG=fencepost=debug (or =trace) logs every event to standard error."
 )]
 pub struct Arguments {
@@ -43,9 +43,9 @@ pub struct Arguments {
 pub enum Command {
     /// Answers the question "is my lock safe?" for a lock library, and measures what would help.
     ///
-    /// It finds the smallest pause, network cut, clock step and late write that break the lock, runs failures of its servers, and
-    /// recommends a change. The exit code is 0 if the lock holds within the limits of --assume, or if --accept names its level. It is 1 if the lock
-    /// overlaps, gets stuck or loses data, and 4 if it was not judged.
+    /// It finds the smallest pause, network partition, clock jump and late write that break the lock, simulates failures of its servers, and
+    /// recommends a fix. The exit code is 0 if the lock holds within the limits of --assume, or if --accept names its level. It is 1 if the lock
+    /// has two holders ("overlaps"), gets stuck or loses data, and 4 if the result is inconclusive ("not judged").
     ///
     /// Use `check` for a library, and `try` for your own program.
     #[command(
@@ -66,10 +66,12 @@ pub enum Command {
     /// Use `lab` to solve the tasks of a lesson, and `demo` to read it.
     #[command(after_help = "Example: fencepost lab paused-holder")]
     Lab(lab::Arguments),
-    /// Lists the scenarios that come with fencepost, or prints one.
+    /// Lists or searches the built-in scenarios, or prints one.
     ///
-    /// Each known failure of a lock has a scenario, with a cure beside it. Every command that takes a scenario file takes such a
+    /// Each known failure of a lock has a scenario, and so has its fix. Every command that takes a scenario file takes such a
     /// name too. A file of that name in the current folder comes first.
+    ///
+    /// Other words start a search in the names, descriptions and faults: failover, split brain, GC pause.
     #[command(after_help = "Example: fencepost scenarios paused-holder --out mine.toml")]
     Scenarios(scenarios::Arguments),
     /// Writes a first scenario of your lock, or a first program with your library, for you to change.
@@ -99,7 +101,7 @@ pub enum Command {
     /// Use `hunt` for the faults of your own scenario, and `check --rates` for a library.
     #[command(after_help = "Example: fencepost hunt my-lock.toml --seeds 0..5000 --shrink")]
     Hunt(HuntArguments),
-    /// Adds up the reports of a hunt that was split with `hunt --shard`.
+    /// Merges the reports of a hunt that was split with `hunt --shard`.
     ///
     /// The result is byte-identical to the report of the whole hunt. All parts have to be there, complete, and made by the same
     /// build of fencepost. A single report of an interrupted hunt is printed as far as it goes. The exit codes are those of
@@ -118,7 +120,7 @@ pub enum Command {
     ///
     /// The exit code is 0 whatever the tables show, and 1 if some runs failed.
     ///
-    /// Use `compare` for recipes and their costs, and `check A B` to choose among libraries.
+    /// Use `compare` for lock algorithms (recipes) and their costs, and `check A B` to choose among libraries.
     #[command(after_help = "Example: fencepost compare --rows set-nx,redlock,pg-advisory")]
     Compare(CompareArguments),
     /// Reduces a run that goes wrong to the smallest one that fails in the same way, and writes it as a scenario.
@@ -134,18 +136,18 @@ pub enum Command {
     /// Both runs have the same faults, unless you change these. The report names the first event at which the runs differ, and how
     /// each run ends. The exit code is 0 whatever that is.
     ///
-    /// Use `counterfactual` for any setting. The page of a run has only the same run with fencing.
+    /// Use `counterfactual` for any setting. The HTML page of a run compares it only with a run that has fencing tokens.
     #[command(
         after_help = "Example: fencepost counterfactual paused-holder --set shop.fencing=writes"
     )]
     Counterfactual(CounterfactualArguments),
-    /// Finds the moment at which a run was lost.
+    /// Finds the moment in a run at which its failure became likely.
     ///
     /// It continues the run from several of its moments, many times each, with other latencies and other random faults, and counts how
     /// many of these continuations go wrong too. The faults of the scenario file stay. The exit code is 1 if the run shows no
     /// violation.
     ///
-    /// Use `likelihood` to ask when a run was lost, and `counterfactual` to ask what would save it.
+    /// Use `likelihood` to ask when a failure became likely, and `counterfactual` to ask what prevents it.
     #[command(after_help = "Example: fencepost likelihood single-redis --seed 13")]
     Likelihood(LikelihoodArguments),
     /// Serves the simulated Redis or ZooKeeper on real sockets, and injects faults when you say so.
@@ -153,7 +155,7 @@ pub enum Command {
     /// It prints the address of each node and serves until Ctrl-C. To inject a fault, type a line such as `pause node=redis-1 for=5s`.
     /// `node=client` means all programs that connect. `heal` ends all faults, `status` lists the nodes, and `help` lists the commands.
     ///
-    /// Use `serve` to make faults by hand, and `try` to have your program judged.
+    /// Use `serve` to inject faults by hand, and `try` to test your program automatically.
     #[command(after_help = "Example: fencepost serve redis-sentinel --control 127.0.0.1:7070")]
     Serve(serve::Arguments),
     /// Judges a real program in any language: runs copies of it against simulated servers and a shop, under faults.
@@ -246,7 +248,7 @@ pub struct HuntArguments {
         conflicts_with = "stop_at_first"
     )]
     pub accept: Option<check::Accepted>,
-    /// Runs part I of N of the seeds. `fencepost merge` adds the parts up.
+    /// Runs part I of N of the seeds. `fencepost merge` combines the parts.
     #[arg(long, value_name = "I/N", value_parser = hunt::read_shard, allow_hyphen_values = true)]
     pub shard: Option<Shard>,
     /// The number of seeds that run at the same time. The default is the number of cores.
@@ -305,7 +307,7 @@ pub struct ExhaustArguments {
     /// Tries only these kinds of faults, separated by commas.
     #[arg(long, value_name = "KINDS", value_delimiter = ',', value_parser = exhaust::read_kind)]
     pub kinds: Vec<FaultKind>,
-    /// Tries only moments at which a client's belief or a server's data changes. That is much faster.
+    /// Tries only moments at which a client's view of its lock or a server's data changes. That is much faster.
     #[arg(long)]
     pub at_changes: bool,
     /// Runs part I of N.

@@ -27,20 +27,21 @@ use crate::scenario::{Backend, Scenario};
 
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// The lock: a name such as redis-py or redisson, NAME@SERVERS, or a scenario file. Several locks stand side by side.
+    /// The lock: a name such as redis-py or redisson, NAME@SERVERS, or a scenario file. Name several locks to compare them.
     /// Without one, the command lists all names.
     lock: Vec<PathBuf>,
-    /// The servers that the lock runs on: a backend such as redis, sentinel, cluster or postgresql. The default are those on which most
-    /// people use the lock.
+    /// The servers that the lock runs on: a backend such as redis, sentinel, cluster, redlock or postgresql. The default is the usual backend
+    /// of that lock.
     #[arg(long, value_name = "SERVERS", value_parser = read_servers, requires = "lock")]
     on: Option<String>,
-    /// Sets an option of the library (timeout=10s), the whole time under the lock (work=2s), the number of clients
+    /// Sets an option of the library (timeout=10s), the length of the critical section (work=2s), the number of clients
     /// (clients=5), or a key of a scenario file (network.latency=5ms).
     #[arg(long, value_name = "NAME=VALUE", requires = "lock")]
     set: Vec<String>,
-    /// Judges the lock within your own limits: pause=4s,cut=10s,clock=1s,late-write=2s. CASE=never leaves a case out.
-    /// `everyday` judges only faults of up to 1 s, a crashed client and a reset connection. With outage=10s, a holder has to keep its
-    /// lock while the servers are away for that long.
+    /// Checks only faults within your own limits: pause=4s,partition=10s,clock=1s,late-write=2s. Reports call a partition a "cut".
+    /// FAULT=never leaves a fault out, as in master-dies=never.
+    /// `everyday` checks only faults of up to 1 s, a crashed client and a connection reset. With outage=10s, a holder has to keep its
+    /// lock while the servers are down for that long.
     #[arg(long, value_name = "FAULT=LIMIT,…", requires = "lock")]
     assume: Vec<String>,
     /// Makes the exit code 0 for this level too.
@@ -53,7 +54,8 @@ pub struct Arguments {
         conflicts_with = "run"
     )]
     accept: Option<Accepted>,
-    /// Shows the tables of all margins, cases and cures. With --run, shows the timeline of all nodes.
+    /// Shows all faults and fixes in tables. A "margin" there is a threshold: the smallest size of a fault that breaks the lock.
+    /// With --run, shows the timeline of all nodes.
     #[arg(long, requires = "lock", conflicts_with = "about")]
     full: bool,
     /// Also shows how often random faults of each kind break the lock.
@@ -65,7 +67,7 @@ pub struct Arguments {
     /// The number of runs at the same time. The default is the number of cores. A check uses at most 16.
     #[arg(long, value_name = "N", value_parser = hunt::read_jobs, allow_hyphen_values = true)]
     jobs: Option<NonZeroUsize>,
-    /// Shows the run behind a margin or a case, such as pause or master-dies. pause:17 is a run of --rates.
+    /// Shows the run in which this fault breaks the lock, such as pause or master-dies. pause:17 is a run of --rates.
     #[arg(long, value_name = "NAME", value_parser = read_run, requires = "lock")]
     run: Option<Wanted>,
     /// Describes the lock's model: the library's defaults, their source, and the differences.
@@ -77,10 +79,10 @@ pub struct Arguments {
     /// The writer of the lock report renews single rows. The others stay as they are in the file of --out.
     #[arg(long, hide = true, requires_all = ["all", "out"], conflicts_with = "format")]
     only: Vec<String>,
-    /// The format of the answer. The default is text.
+    /// The format of the result. The default is text.
     #[arg(long, value_enum)]
     format: Option<CheckFormat>,
-    /// Writes the scenario behind the answer to this file, for `run`, `hunt` and `shrink`. A name that ends with the
+    /// Writes the scenario behind the result to this file, for `run`, `hunt` and `shrink`. A name that ends with the
     /// --format (.html, .json) gets the result instead. With --all, writes the page.
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
