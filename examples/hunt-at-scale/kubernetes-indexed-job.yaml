@@ -50,7 +50,7 @@ spec:
       restartPolicy: Never
       containers:
         - name: hunt
-          image: registry.example.com/fencepost:0.1.3
+          image: registry.example.com/fencepost:0.1.4
           env:
             - name: SEEDS
               value: "0..1000000"
