@@ -66,6 +66,12 @@ fn scenarios_of_the_class_run_as_they_did() {
     check_runs_of("faa252e", 3);
 }
 
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_partition_from_the_rest_runs_as_it_did() {
+    check_runs_of("71d8e5e", 1);
+}
+
 #[track_caller]
 fn check_runs_of(release: &str, count: usize) {
     let digests = text(&format!("digests-{release}.txt"));
@@ -132,6 +138,7 @@ fn a_half_done_hunt_is_shown_as_far_as_it_goes() {
         ("half-done-62e1a38", "22 of 120"),
         ("half-done-f941427", "48 of 120"),
         ("half-done-faa252e", "102 of 120"),
+        ("half-done-71d8e5e", "39 of 120"),
     ] {
         let merged = fencepost(&["merge", path(&released(name))]);
         assert_eq!(merged.status.code(), Some(130), "{}", stderr(&merged));
@@ -152,6 +159,7 @@ fn a_half_done_hunt_with_the_same_runs_is_resumed_and_ends_like_an_undivided_one
         ("half-done-62e1a38", 22),
         ("half-done-f941427", 48),
         ("half-done-faa252e", 102),
+        ("half-done-71d8e5e", 39),
     ] {
         let half_done = copy_of(name, "same");
         let resumed = resume(&half_done, "0..120");
@@ -241,6 +249,7 @@ fn the_answer_of_check_keeps_its_keys_and_their_types() {
     check_keys("check-62e1a38.json", &now);
     check_keys("check-f941427.json", &now);
     check_keys("check-faa252e.json", &now);
+    check_keys("check-71d8e5e.json", &now);
 }
 
 /// Runs `try` with two copies, in a folder that is relative to this crate.
@@ -270,12 +279,14 @@ fn the_answers_of_try_keep_their_keys_and_their_types() {
         check_keys(&format!("try-62e1a38/{name}.json"), &now);
         check_keys(&format!("try-f941427/{name}.json"), &now);
         check_keys(&format!("try-faa252e/{name}.json"), &now);
+        check_keys(&format!("try-71d8e5e/{name}.json"), &now);
     }
     let program = "env MINIMAL_REDIS=1 python3 -SB mistakes.py release-before-commit";
     let now = tried("../tests/real/gate", &format!("--repeat 1 --assume everyday -- {program}"));
     check_keys("try-62e1a38/assume.json", &now);
     check_keys("try-f941427/assume.json", &now);
     check_keys("try-faa252e/assume.json", &now);
+    check_keys("try-71d8e5e/assume.json", &now);
 }
 
 #[test]
@@ -298,9 +309,10 @@ fn every_command_still_has_its_flags() {
         let run = fencepost(&[command, flag, "--help"]);
         run.status.success() || stderr(&run).contains(&format!("for '{flag} <"))
     };
-    let commands =
-        text("flags-62e1a38.txt") + &text("flags-f941427.txt") + &text("flags-faa252e.txt");
-    assert_eq!(commands.lines().count(), 3 * 18);
+    let commands = ["62e1a38", "f941427", "faa252e", "71d8e5e"]
+        .map(|it| text(&format!("flags-{it}.txt")))
+        .concat();
+    assert_eq!(commands.lines().count(), 4 * 18);
     for line in BTreeSet::from_iter(commands.lines()) {
         let mut words = line.split(' ');
         let command = words.next().expect("a command");

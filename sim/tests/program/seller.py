@@ -8,6 +8,7 @@ Released plans name its requests, so these have to stay as they are. Without a w
     sends-again repeats an order after an error    looks-first takes its lock in two steps
     frees       releases at SIGTERM, and writes    calls       calls HOOK_PATH under its lock, without a time-out
     hints       is correct, and sends `103 Early Hints` before each answer
+    reenters    lets all threads of the holder's process in. The form `pairs` of `buy` sends two orders to each copy
 """
 
 import _signal  # type: ignore[import-not-found]
@@ -43,6 +44,8 @@ def redis(*words: object) -> str:
 def take() -> bool:
     if way == "looks-first":
         return redis("GET", "lock") == "$-1" and redis("SET", "lock", os.getpid(), "EX", 5) == "OK"
+    if way == "reenters" and redis("GET", "lock") == str(os.getpid()):
+        return True
     lease = [] if way == "no-expiry" else ["EX", 3600 if way == "calls" else os.environ.get("LEASE", 5)]
     return redis("SET", "lock", os.getpid(), "NX", *lease) == "OK"
 
@@ -121,6 +124,11 @@ elif task == "buy" and way == "websocket":
         link.recv(999)
         link.sendall(b"\x82\x80\0\0\0\0")
         time.sleep(0.3)
+elif task == "buy" and way == "pairs":
+    for url in os.environ["FENCEPOST_URLS"].split() * 4:
+        _thread.start_new_thread(buy, ([url],))
+        time.sleep(0.3)
+        buy([url])
 elif task == "buy":
     for turn in range(STOCK // 2 - 1):
         try:

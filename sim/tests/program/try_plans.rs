@@ -23,6 +23,8 @@ pub fn tried(line: &str) -> Command {
         .replace("-- SELLER serve", "--load 'SELLER buy $FORM' -- SELLER serve")
         .replace("-- SELLER", "--setup 'SELLER fill' --verify 'SELLER books' -- SELLER")
         .replace("SELLER", SELLER)
+        .replace("-- VOTER own", "--setup 'VOTER fill' --verify 'VOTER books' -- VOTER own")
+        .replace("VOTER", "python3 -S voter.py")
         .replace("WORKER", "python3 -S worker.py")
         .replace("MISTAKE", "env MINIMAL_REDIS=1 python3 -SB ../../../tests/real/gate/mistakes.py")
         .replace(
@@ -95,6 +97,27 @@ fn each_form_of_a_released_plan_file_passes_after_the_fix() {
         let output =
             tried(&format!("--plan {:?} {fixed}", of_version_2(name))).output().expect("starts");
         assert!(output.status.success(), "{name}: {}{}", stdout(&output), stderr(&output));
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn released_plans_with_late_messages_and_outages_still_show_their_failures() {
+    let plans = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released/plans-71d8e5e");
+    let worker = "-- WORKER work brief sleeps lease=9000";
+    for (name, program, level) in [
+        ("late-messages", "-- SELLER serve reenters", "loses-data"),
+        ("late-messages", "-- SELLER serve", "holds"),
+        ("round-partition", "-- VOTER own-stock one-vote", "loses-data"),
+        ("moment-partition", "-- VOTER one-vote", "loses-data"),
+        ("moment-partition", "-- VOTER", "holds"),
+        ("moment-restart", worker, "loses-data"),
+        ("moment-restart", &format!("--set backend.persistence=aof-always {worker}"), "holds"),
+        ("moment-replica-behind", "-- VOTER", "loses-data"),
+    ] {
+        let plan = plans.join(format!("{name}.json"));
+        let report = answer(tried(&format!("--plan {plan:?} {program}")).env("FORM", "pairs"));
+        assert_eq!(report["level"], level, "{name} {program}");
     }
 }
 

@@ -29,6 +29,7 @@ RELEASES: list[str] = [
     "62e1a386746632a2d8b982bd1612db8c2ff24ea1",
     "f9414278b82936c45e8af41d5b4b47c4a8d95e0c",
     "faa252e60aa893ca9bf2e52eb8fd872f82bd786f",
+    "71d8e5e161b33cad31af5c9c25585e31b765a9c4",
 ]
 # The crates that programs use. The others are public only through their re-exports.
 CRATES: list[str] = ["fencepost_models", "fencepost_faults", "fencepost"]

@@ -4650,3 +4650,44 @@ fn i4642<'t>(a0: fencepost_test::Gate<'t>) { <fencepost_test::Gate<'t>>::must_ho
 fn i4643<'t>(a0: fencepost_test::Gate<'t>) -> fencepost_test::Failure { <fencepost_test::Gate<'t>>::must_fail(a0) }
 fn i4644<'t>(_: &fencepost_test::Gate<'t>) { fn has<'t, X: std::marker::Send>() {} has::<fencepost_test::Gate<'t>>() }
 fn i4645<'t>(_: &fencepost_test::Gate<'t>) { fn has<'t, X: std::marker::Unpin>() {} has::<fencepost_test::Gate<'t>>() }
+use fencepost_faults::When as _;
+fn i4647(it: &fencepost_faults::When) { match it { fencepost_faults::When::Start {  } => { } _ => {} } }
+fn i4648(it: &fencepost_faults::When) { match it { fencepost_faults::When::Acquired {  } => { } _ => {} } }
+fn i4649(it: &fencepost_faults::When) { match it { fencepost_faults::When::StockSeen {  } => { } _ => {} } }
+fn i4650() where fencepost_faults::When: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+use fencepost_faults::Who as _;
+fn i4652<'a>(it: &fencepost_faults::Who<'a>) { match it { fencepost_faults::Who::Holder {  } => { } _ => {} } }
+fn i4653<'a>(it: &fencepost_faults::Who<'a>) { match it { fencepost_faults::Who::Master {  } => { } _ => {} } }
+fn i4654<'a>(it: &fencepost_faults::Who<'a>) { match it { fencepost_faults::Who::Store {  } => { } _ => {} } }
+fn i4655<'a>(it: &fencepost_faults::Who<'a>) { match it { fencepost_faults::Who::Node { 0: f0 } => { let _: *const &'a str = f0; } _ => {} } }
+fn i4656<'a>(_: &fencepost_faults::Who<'a>) { fn has<'a, X: std::marker::Send>() {} has::<fencepost_faults::Who<'a>>() }
+fn i4657<'a>(_: &fencepost_faults::Who<'a>) { fn has<'a, X: std::marker::Sync>() {} has::<fencepost_faults::Who<'a>>() }
+fn i4658<'a>(_: &fencepost_faults::Who<'a>) { fn has<'a, X: std::marker::Unpin>() {} has::<fencepost_faults::Who<'a>>() }
+fn i4659<'a>(_: &fencepost_faults::Who<'a>) { fn has<'a, X: std::clone::Clone>() {} has::<fencepost_faults::Who<'a>>() }
+fn i4660<'a>(_: &fencepost_faults::Who<'a>) { fn has<'a, X: std::marker::Copy>() {} has::<fencepost_faults::Who<'a>>() }
+fn i4661<'a>(_: &fencepost_faults::Who<'a>) { fn has<'a, X: std::fmt::Debug>() {} has::<fencepost_faults::Who<'a>>() }
+fn i4662<'a>(_: &fencepost_faults::Who<'a>) { fn has<'a, X: std::cmp::PartialEq>() {} has::<fencepost_faults::Who<'a>>() }
+fn i4663<'a>(_: &fencepost_faults::Who<'a>) { fn has<'a, X: std::cmp::Eq>() {} has::<fencepost_faults::Who<'a>>() }
+fn i4664(a0: fencepost_faults::Who<'_>) -> fencepost_faults::Fault { <fencepost_faults::Fault>::pause(a0) }
+fn i4665(a0: fencepost_faults::Who<'_>) -> fencepost_faults::Fault { <fencepost_faults::Fault>::restart(a0) }
+fn i4666(a0: fencepost_faults::Who<'_>) -> fencepost_faults::Fault { <fencepost_faults::Fault>::power_loss(a0) }
+fn i4667() -> fencepost_faults::Fault { <fencepost_faults::Fault>::failover() }
+fn i4668(a0: fencepost_faults::Who<'_>, a1: std::time::Duration) -> fencepost_faults::Fault { <fencepost_faults::Fault>::clock_step(a0, a1) }
+fn i4669<'a>(a0: impl std::iter::IntoIterator<Item = fencepost_faults::Who<'a>>) -> fencepost_faults::Fault { <fencepost_faults::Fault>::partition(a0) }
+fn i4670<'a>(a0: impl std::iter::IntoIterator<Item = fencepost_faults::Who<'a>>, a1: impl std::iter::IntoIterator<Item = fencepost_faults::Who<'a>>) -> fencepost_faults::Fault { <fencepost_faults::Fault>::partition_between(a0, a1) }
+fn i4671(a0: fencepost_faults::Fault, a1: fencepost_faults::When) -> fencepost_faults::Fault { <fencepost_faults::Fault>::at(a0, a1) }
+fn i4672(a0: fencepost_faults::Fault, a1: std::time::Duration) -> fencepost_faults::Fault { <fencepost_faults::Fault>::after(a0, a1) }
+fn i4673(a0: fencepost_faults::Fault, a1: std::time::Duration) -> fencepost_faults::Fault { <fencepost_faults::Fault>::lasting(a0, a1) }
+use fencepost::prelude::Duration as _;
+fn i4675<'s, This: fencepost::claim::Claims>(a0: &'s This, a1: &fencepost::scenario::Outcome) -> std::string::String where This: std::borrow::Borrow<fencepost::scenario::Scenario> { This::story(a0, a1) }
+use fencepost::prelude::Fault as _;
+use fencepost::prelude::When as _;
+use fencepost::prelude::Who as _;
+#[cfg(feature = "redis")] fn i4679<'s>(a0: &'s fencepost::own::Node, a1: std::time::Duration) -> fencepost::own::redis::ConnectionManager { <fencepost::own::Node>::redis_sentinel(a0, a1) }
+fn i4680(a0: fencepost::scenario::Scenario, a1: impl std::iter::IntoIterator<Item = fencepost_faults::Fault>) -> fencepost::scenario::Scenario { <fencepost::scenario::Scenario>::with_faults(a0, a1) }
+fn i4681(a0: fencepost::scenario::Scenario, a1: std::time::Duration) -> fencepost::scenario::Scenario { <fencepost::scenario::Scenario>::with_lease(a0, a1) }
+use fencepost::faults::When as _;
+use fencepost::faults::Who as _;
+fn i4684(it: &fencepost::scenario::Failure) { match it { fencepost::scenario::Failure::UnknownEvent { fault: f0, event: f1, known: f2 } => { let _: *const std::string::String = f0; let _: *const std::string::String = f1; let _: *const std::string::String = f2; } _ => {} } }
+fn i4685<'s>(a0: &'s fencepost::scenario::Outcome) -> u64 { <fencepost::scenario::Outcome>::oversold(a0) }
+fn i4686<'s>(a0: &'s fencepost::scenario::Outcome) -> std::vec::Vec<(std::string::String,std::ops::Range<std::time::Duration>,)> { <fencepost::scenario::Outcome>::holders(a0) }
