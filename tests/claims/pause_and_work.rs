@@ -61,6 +61,15 @@ fn a_pause_before_the_read_moves_into_the_work() {
     sale.sweep(0..1).must_find(Oversell);
 }
 
+/// RedLock sees that the grant has taken too long, and drops it.
+#[test]
+fn a_pause_before_the_reply_of_the_grant_moves_there_too() {
+    let sale =
+        Scenario::redlock().but(|s| s.shop.stock = 3).with_faults([pause(6).at(When::KeySet)]);
+    assert_eq!(sale.run(0).unwrap().verdict.max_holders, 1);
+    sale.sweep(0..1).must_find(Oversell);
+}
+
 #[test]
 fn a_pause_also_comes_between_a_check_of_the_lease_and_the_write() {
     for work in [SECOND, SECOND / 1_000] {

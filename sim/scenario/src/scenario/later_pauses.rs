@@ -181,8 +181,7 @@ impl Scenario {
             })
             .last()?;
         let event = match note {
-            // The grant of this holder is still under way.
-            Note::Acquiring { .. } if written.action.nodes() == [HOLDER] => self.start_of_work(),
+            Note::Acquiring { .. } if awaits_grant(written) => self.start_of_work(),
             Note::Acquired { .. } => self.start_of_work(),
             Note::StockSeen { .. } | Note::LeaseChecked { .. } => note.kind(),
             _ => return None,
@@ -223,6 +222,12 @@ impl Scenario {
     fn start_of_work(&self) -> &'static str {
         if self.lock.permits() > 1 || !self.uses_shop() { "acquired" } else { "stock-seen" }
     }
+}
+
+/// Whether a pause is meant for a client that has the lock on the servers, and not for one that waits for its turn.
+fn awaits_grant(pause: &Fault) -> bool {
+    let is_at_key = matches!(&pause.start, Start::When(it) if it.event == "key-set");
+    pause.action.nodes() == [HOLDER] || is_at_key && pause.action.nodes() == [REQUESTER]
 }
 
 /// Returns when a paused client next sends the store a request, unless it releases or loses its lock first.
