@@ -19,6 +19,23 @@ pub const fn seeds_from(failing: u64, end: u64) -> Range<u64> {
     (if cfg!(long_tests) { 0 } else { failing })..end
 }
 
+/// Asserts that no seed shows the violation with each pause at its written moment. A sweep would also try later ones.
+#[track_caller]
+pub fn never_as_written(scenario: &Scenario, seeds: Range<u64>, kind: ViolationKind) {
+    let outcomes = seeds.map(|seed| scenario.run(seed).expect("it runs"));
+    let mut has_fired = false;
+    for Outcome { run, verdict, .. } in outcomes {
+        assert_eq!(
+            (verdict.first(kind), verdict.why_unjudged(kind)),
+            (None, None),
+            "seed {}",
+            run.seed
+        );
+        has_fired |= run.faults.iter().all(|it| it.fired);
+    }
+    assert!(has_fired, "a fault never fired");
+}
+
 /// Sweeps for claims that take long.
 pub trait ByTier {
     /// Takes two seeds in `cargo test`, and `long` seeds in the second tier.

@@ -9,7 +9,7 @@ use fencepost_faults::{Action, Fault, Start, Trigger};
 use fencepost_models::locks::jvm::JvmLockSettings;
 use fencepost_models::locks::redis::RedisLockSettings;
 use fencepost_models::shop::Fencing;
-use fencepost_stories::{ByTier as _, of_corpus};
+use fencepost_stories::{ByTier as _, never_as_written, of_corpus, seeds};
 
 const TTL: Duration = Duration::from_secs(10);
 
@@ -108,9 +108,7 @@ fn only_a_renewal_that_looks_tells_a_holder_in_time_that_it_has_lost_the_lock() 
         of_corpus(blind).sweep(0..40).must_find(Oversell);
     }
     for cure in ["renewal-compares", "renewal-sets-again-cure", "renewal-retakes-cure"] {
-        for seed in fencepost_stories::seeds(2, 40) {
-            assert_eq!(of_corpus(cure).run(seed).expect("runs").verdict.first(Oversell), None);
-        }
+        never_as_written(&of_corpus(cure), seeds(2, 40), Oversell);
         // If the pause comes later in the work, the write leaves before the renewal has its reply.
         of_corpus(cure).sweep(0..40).must_find(Oversell);
     }

@@ -15,7 +15,7 @@ use fencepost_models::note::Note;
 use super::duration::whole_seconds;
 use super::{Outcome, Scenario};
 use crate::judge::{HoldEnd, ViolationKind, holds};
-use crate::world::history::{Event, History};
+use crate::world::history::{Event, History, Record};
 use crate::world::{FaultOutcome, Role, SimTime, logging};
 
 /// A moved pause begins this long before the end of the work.
@@ -107,6 +107,7 @@ impl Scenario {
             && self.uses_shop()
             && !self.lock.has_stock()
             && pause.began_at.is_some()
+            && !has_sent_write(pause, history)
             && next_request(pause, history).is_none()
     }
 
@@ -230,17 +231,32 @@ fn awaits_grant(pause: &Fault) -> bool {
     pause.action.nodes() == [HOLDER] || is_at_key && pause.action.nodes() == [REQUESTER]
 }
 
+fn is_request_to_store(record: &Record, history: &History) -> bool {
+    matches!(record.event, Event::Sent(it) if history.role(history.message(it).to) == Some(Role::Store))
+}
+
+/// Whether a client has sent the store a request between the start of its last work and its pause.
+fn has_sent_write(pause: &FaultOutcome, history: &History) -> bool {
+    let nodes = pause.fault.action.nodes();
+    let earlier = history.records().iter().rev().skip_while(|it| Some(it.at) > pause.began_at);
+    earlier
+        .filter(|it| nodes == [history.name(it.node)])
+        .take_while(|it| {
+            !matches!(history.note_of(it), Some(Note::Acquired { .. } | Note::StockSeen { .. }))
+        })
+        .any(|it| is_request_to_store(it, history))
+}
+
 /// Returns when a paused client next sends the store a request, unless it releases or loses its lock first.
 fn next_request(pause: &FaultOutcome, history: &History) -> Option<SimTime> {
     let (began, nodes) = (pause.began_at?, pause.fault.action.nodes());
     let later = history.records().iter().skip_while(|it| it.at < began);
-    let is_to_store = |event| matches!(event, Event::Sent(it) if history.role(history.message(it).to) == Some(Role::Store));
     later
         .filter(|it| nodes == [history.name(it.node)])
         .take_while(|it| {
             !matches!(history.note_of(it), Some(Note::Releasing { .. } | Note::LockLost { .. }))
         })
-        .find(|it| is_to_store(it.event))
+        .find(|it| is_request_to_store(it, history))
         .map(|it| it.at)
 }
 
