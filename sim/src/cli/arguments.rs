@@ -156,15 +156,17 @@ pub enum Command {
     /// Use `serve` to make faults by hand, and `try` to have your program judged.
     #[command(after_help = "Example: fencepost serve redis-sentinel --control 127.0.0.1:7070")]
     Serve(serve::Arguments),
-    /// Judges a real program in any language: runs copies of it against simulated servers and a shop, under faults.
+    /// Tests a real program in any language: runs copies of it against simulated servers and a shop, under faults.
     ///
     /// The program prints `fencepost: acquired` when it has the lock, and `fencepost: released` when it no longer has it. These lines
-    /// are optional if the shop or --verify judges the data. The exit code is 0
-    /// if the run shows no violation, and 1 if it shows one. It is 4 if the run could not have shown a failure; the result then has the cause and the next step.
+    /// are optional if the shop or --verify checks the data. The exit code is 0
+    /// if the run shows no violation, and 1 if it shows one. It is 4 if the run is inconclusive, because it could not have shown a failure; the result then has the cause and the next step.
     ///
     /// Use `try` for your own program, `check` for a model of its library, and `serve` for faults by hand.
     #[command(
-        after_help = "Examples:\n  fencepost try --assume everyday -- python3 my_worker.py\n  fencepost try --on sentinel --faults pause,failover -- python3 my_worker.py"
+        after_help = "Examples:\n  fencepost try --assume everyday -- python3 my_worker.py\n  fencepost try --on sentinel --faults pause,failover -- python3 my_worker.py\n\n\
+            A service that listens on PORT, and has its data in PostgreSQL:\n  \
+            fencepost try --with postgres --setup ./seed.sh --load ./buy.sh --verify ./check.sh -- ./my_shop"
     )]
     Try(Box<try_program::Arguments>),
     /// Prints the script that completes this command line in your shell.

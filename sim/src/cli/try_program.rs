@@ -38,6 +38,14 @@ const MOST_SEEDS: u64 = 100_000;
 /// A fault of this length takes minutes if a copy polls meanwhile.
 const LONGEST_LIMIT: Duration = Duration::from_secs(2 * 3600);
 
+// The headings of `--help`.
+const PROGRAM: &str = "Your program";
+const SERVERS: &str = "Servers";
+const DATA: &str = "Data and checks";
+const FAULTS: &str = "Faults";
+const RUNS: &str = "Time and runs";
+const RESULT: &str = "Result and replay";
+
 #[derive(Clone, clap::Args)]
 #[command(group = clap::ArgGroup::new("search").args(["seeds", "margins"]))]
 pub struct Arguments {
@@ -45,98 +53,99 @@ pub struct Arguments {
     #[arg(last = true, required = true, value_name = "PROGRAM")]
     command: Vec<OsString>,
     /// The number of copies that run at the same time.
-    #[arg(long, value_name = "N", default_value = &*usual().copies.to_string().leak(), default_value_if("plan", IsPresent, None), value_parser = read_copies())]
+    #[arg(long, help_heading = PROGRAM, value_name = "N", default_value = &*usual().copies.to_string().leak(), default_value_if("plan", IsPresent, None), value_parser = read_copies())]
     copies: Option<u16>,
-    #[arg(long, value_name = "SERVERS", default_value = usual().backend.as_str(), default_value_if("plan", IsPresent, None), value_parser = read_servers, help = format!("The servers: {}", serve::backends()))]
-    on: Option<Backend>,
-    /// The release that the simulated servers run, such as redis-8.4, valkey-9 or zookeeper-3.9.
-    #[arg(long, value_name = "VERSION")]
-    release: Option<String>,
-    /// The faults, separated by commas: pause, late-write, crash, cut, delay, drop-connection, restart, failover, master-dies,
-    /// master-dies-replica-behind, clock, or none. In virtual time, a crash, a cut, a reset and each fault of a server begin
-    /// at each kind of message. So do the cases of `fencepost check`, such as long-outage, and sigterm, a rolling deploy, and
-    /// no-answer, a call that hangs.
-    /// Without this option: no fault, the group everyday, then pause and late-write.
-    #[arg(long, value_name = "FAULTS", value_parser = read_faults)]
-    faults: Option<Faults>,
-    /// Sets up the simulated servers with a key of a scenario file: backend.persistence=aof-always.
-    #[arg(long, value_name = "backend.KEY=VALUE")]
-    set: Vec<String>,
-    /// The number of pieces in the shop: 10 by default, and 20 with the fault `clock`.
-    #[arg(long, value_name = "N")]
-    stock: Option<u64>,
-    /// The clock of the copies. `auto` takes virtual time, and real time where that cannot judge the program.
-    /// --assume, --margins and a case never take real time.
-    #[arg(long, value_enum, ignore_case = true, default_value_t = Clock::Auto)]
-    time: Clock,
-    /// Decides the moments of the faults. In virtual time, also the order of the threads and the program's random numbers.
-    #[arg(long, default_value = &*usual().seed.to_string().leak(), default_value_if("plan", IsPresent, None))]
-    seed: Option<u64>,
-    /// Runs many seeds: their number, or those from A to B - 1 as A..B.
-    #[arg(long, value_name = "N", value_parser = read_seeds, allow_hyphen_values = true, conflicts_with_all = ["seed", "repeat"])]
-    seeds: Option<Range<u64>>,
-    /// Finds the smallest faults that break the program, and runs the cases of `fencepost check`.
-    #[arg(long, conflicts_with_all = ["faults", "limit", "max_wait", "repeat"])]
-    margins: bool,
-    /// The recorder of the drivers renews single margins and cases.
-    #[arg(long, hide = true, requires = "margins")]
-    only: Vec<String>,
-    /// Tries all faults within these limits, as `fencepost check` takes them: everyday, or pause=4s,clock=1s,long-outage=never.
-    #[arg(long, value_name = "LIMITS", conflicts_with_all = ["seeds", "faults", "max_wait"])]
-    assume: Vec<String>,
-    /// Runs the plan of an earlier failure again. The file is that of --save-plan, or a report of `--format json`. The plan keeps the options,
-    /// apart from --with, --worker, --setup, --load and --verify. It has its own faults, so it takes no --faults, --assume, --margins, --seeds or --jobs.
-    #[arg(long, value_name = "FILE", conflicts_with_all = ["search", "faults", "assume", "jobs"])]
-    plan: Option<PathBuf>,
-    /// Writes the plan of a failure to this file, for --plan. It has the options and the faults, and no output or data.
-    #[arg(long, value_name = "FILE")]
-    save_plan: Option<PathBuf>,
-    /// The number of runs at the same time, in a search or with --seeds. The default is the number of cores,
-    /// or 1 if the program writes files. `--setup` and `--verify` need a real database for more than 1.
-    #[arg(long, value_name = "N", value_parser = hunt::read_jobs, allow_hyphen_values = true)]
-    jobs: Option<NonZeroUsize>,
-    /// A run ends after this time at the latest. Without it, the limit follows the program's start and its lease.
-    #[arg(long, value_name = "TIME", value_parser = read_limit)]
-    limit: Option<Time>,
-    /// A copy that waits longer for the lock is a violation. Each fault adds its length, and at least the lease.
-    #[arg(long, value_name = "TIME", default_value = &*usual_wait().to_string().leak(), default_value_if("plan", IsPresent, None), value_parser = read_time)]
-    max_wait: Option<Time>,
-    /// Violations of these kinds are no failure, separated by commas. `overlaps` names all kinds of that level.
-    #[arg(long, value_name = "KINDS", value_delimiter = ',', value_parser = read_accepted)]
-    accept: Vec<Accepted>,
-    /// A shell command that prepares the data from which each run starts. It has the variables and the servers of the copies.
-    #[arg(long, value_name = "COMMAND", value_parser = read_command)]
-    setup: Option<OsString>,
-    /// A shell command that checks the data after each run. If it fails, the program has lost data.
-    #[arg(long, value_name = "COMMAND", value_parser = read_command)]
-    verify: Option<OsString>,
-    /// A plan that fails runs this many times in all. The default is 3, or 2 if the second run is the same as the first.
-    /// With --plan or --margins, it is 1.
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_000))]
-    repeat: Option<u32>,
-    /// Runs a real server from your installation: postgres, mariadb, mysql, etcd, consul, or any other as NAME:PORT=COMMAND.
-    /// redis-server takes the place of the simulated Redis. postgres:5435 sets the port. The option can be repeated.
-    #[arg(long, value_name = "SERVER")]
-    with: Vec<OsString>,
-    /// A shell command that sends requests to the copies, once each listens on PORT or on a fixed port. FENCEPOST_URLS has their addresses.
-    #[arg(long, value_name = "COMMAND", value_parser = read_command)]
-    load: Option<OsString>,
     /// A shell command for a further kind of process, such as a queue worker. It has as many copies as the program, and gets
     /// faults too. The option can be repeated.
-    #[arg(long, value_name = "COMMAND", value_parser = read_command)]
+    #[arg(long, help_heading = PROGRAM, value_name = "COMMAND", value_parser = read_command)]
     worker: Vec<OsString>,
+    /// A shell command that sends requests to the copies, once each listens on PORT or on a fixed port. FENCEPOST_URLS has their addresses.
+    #[arg(long, help_heading = PROGRAM, value_name = "COMMAND", value_parser = read_command)]
+    load: Option<OsString>,
+    #[arg(long, help_heading = SERVERS, value_name = "SERVERS", default_value = usual().backend.as_str(), default_value_if("plan", IsPresent, None), value_parser = read_servers, help = format!("The servers: {}", serve::backends()))]
+    on: Option<Backend>,
+    /// The release that the simulated servers run, such as redis-8.4, valkey-9 or zookeeper-3.9. The default for Redis is
+    /// redis-7.0, or a later release if the program sends a command that needs it.
+    #[arg(long, help_heading = SERVERS, value_name = "VERSION")]
+    release: Option<String>,
+    /// Sets up the simulated servers with a key of a scenario file: backend.persistence=aof-always.
+    #[arg(long, help_heading = SERVERS, value_name = "backend.KEY=VALUE")]
+    set: Vec<String>,
+    /// Runs a real server from your installation: postgres, mariadb, mysql, etcd, consul, or any other as NAME:PORT=COMMAND.
+    /// redis-server takes the place of the simulated Redis. postgres:5435 sets the port. The option can be repeated.
+    #[arg(long, help_heading = SERVERS, value_name = "SERVER")]
+    with: Vec<OsString>,
+    /// A shell command that prepares the data from which each run starts. It has the variables and the servers of the copies.
+    #[arg(long, help_heading = DATA, value_name = "COMMAND", value_parser = read_command)]
+    setup: Option<OsString>,
+    /// A shell command that checks the data after each run. If it fails, the program has lost data.
+    #[arg(long, help_heading = DATA, value_name = "COMMAND", value_parser = read_command)]
+    verify: Option<OsString>,
+    /// The number of units in stock at the built-in shop: 10 by default, and 20 with the fault `clock`.
+    #[arg(long, help_heading = DATA, value_name = "N")]
+    stock: Option<u64>,
+    /// Violations of these kinds are no failure, separated by commas. `overlaps` names all kinds of that level.
+    #[arg(long, help_heading = DATA, value_name = "KINDS", value_delimiter = ',', value_parser = read_accepted)]
+    accept: Vec<Accepted>,
+    /// A copy that waits longer for the lock is a violation. Each fault adds its length, and at least the lease.
+    #[arg(long, help_heading = DATA, value_name = "TIME", default_value = &*usual_wait().to_string().leak(), default_value_if("plan", IsPresent, None), value_parser = read_time)]
+    max_wait: Option<Time>,
+    /// The faults, separated by commas: pause, late-write, crash, partition, delay, drop-connection, restart, failover, master-dies,
+    /// master-dies-replica-behind, clock, or none. It also takes sigterm (a rolling deploy), no-answer (a call that hangs) and the
+    /// cases of `fencepost check`, such as long-outage. In virtual time, fencepost tries each of those at each kind of message,
+    /// and does the same with a crash, a partition, a dropped connection and each fault of a server.
+    /// Without this option, it tries no fault, then the group everyday, then pause and late-write.
+    #[arg(long, help_heading = FAULTS, value_name = "FAULTS", value_parser = read_faults)]
+    faults: Option<Faults>,
+    /// Tries all faults within these limits, as `fencepost check` takes them: everyday, or pause=4s,clock=1s,long-outage=never.
+    #[arg(long, help_heading = FAULTS, value_name = "LIMITS", conflicts_with_all = ["seeds", "faults", "max_wait"])]
+    assume: Vec<String>,
+    /// Finds the thresholds, which are the smallest faults that break the program, and runs the cases of `fencepost check`.
+    #[arg(long, help_heading = FAULTS, conflicts_with_all = ["faults", "limit", "max_wait", "repeat"])]
+    margins: bool,
+    /// The recorder of the drivers renews single margins and cases.
+    #[arg(long, help_heading = FAULTS, hide = true, requires = "margins")]
+    only: Vec<String>,
+    /// Decides the moments of the faults. In virtual time, also the order of the threads and the program's random numbers.
+    #[arg(long, help_heading = FAULTS, default_value = &*usual().seed.to_string().leak(), default_value_if("plan", IsPresent, None))]
+    seed: Option<u64>,
+    /// Runs many seeds: their number, or those from A to B - 1 as A..B.
+    #[arg(long, help_heading = FAULTS, value_name = "N", value_parser = read_seeds, allow_hyphen_values = true, conflicts_with_all = ["seed", "repeat"])]
+    seeds: Option<Range<u64>>,
+    /// The clock of the copies. `auto` takes virtual time, and real time where that cannot test the program.
+    /// --assume, --margins and a case never take real time.
+    #[arg(long, help_heading = RUNS, value_enum, ignore_case = true, default_value_t = Clock::Auto)]
+    time: Clock,
     /// The date at which the clocks begin in virtual time: 2026-03-01, 2026-03-01T10:30:00Z or now. The default is 2025-01-01.
-    #[arg(long, value_name = "DATE")]
+    #[arg(long, help_heading = RUNS, value_name = "DATE")]
     date: Option<trial::Date>,
-    /// Shows the long timeline, the measures of the run, and the same failure as a scenario file.
-    #[arg(long, conflicts_with_all = ["seeds", "margins"])]
-    full: bool,
+    /// A run ends after this time at the latest. Without it, the limit follows the program's start and its lease.
+    #[arg(long, help_heading = RUNS, value_name = "TIME", value_parser = read_limit)]
+    limit: Option<Time>,
+    /// The number of runs at the same time, in a search or with --seeds. The default is the number of cores,
+    /// or 1 if the program writes files. `--setup` and `--verify` need a real database for more than 1.
+    #[arg(long, help_heading = RUNS, value_name = "N", value_parser = hunt::read_jobs, allow_hyphen_values = true)]
+    jobs: Option<NonZeroUsize>,
+    /// A plan that fails runs this many times in all. The default is 3, or 2 if the second run is the same as the first.
+    /// With --plan or --margins, it is 1.
+    #[arg(long, help_heading = RUNS, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_000))]
+    repeat: Option<u32>,
     /// The format of the result.
-    #[arg(long, value_enum, default_value_t = TrialFormat::Text)]
+    #[arg(long, help_heading = RESULT, value_enum, default_value_t = TrialFormat::Text)]
     format: TrialFormat,
     /// Writes the result to this file instead of standard output.
-    #[arg(long, value_name = "FILE")]
+    #[arg(long, help_heading = RESULT, value_name = "FILE")]
     out: Option<PathBuf>,
+    /// Shows the long timeline, the measures of the run, and the same failure as a scenario file.
+    #[arg(long, help_heading = RESULT, conflicts_with_all = ["seeds", "margins"])]
+    full: bool,
+    /// Writes the plan of a failure to this file, for --plan. It has the options and the faults, and no output or data.
+    #[arg(long, help_heading = RESULT, value_name = "FILE")]
+    save_plan: Option<PathBuf>,
+    /// Runs the plan of an earlier failure again. The file is that of --save-plan, or a report of `--format json`. The plan keeps the options,
+    /// apart from --with, --worker, --setup, --load and --verify. It has its own faults, so it takes no --faults, --assume, --margins, --seeds or --jobs.
+    #[arg(long, help_heading = RESULT, value_name = "FILE", conflicts_with_all = ["search", "faults", "assume", "jobs"])]
+    plan: Option<PathBuf>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -326,15 +335,40 @@ fn judge(arguments: &Arguments, fencepost: &Path, stop: &UnixStream) -> Result<E
         );
     }
     let saved = arguments.plan.as_deref().map(plans::read).transpose()?;
-    let settings = settings(arguments, saved.as_ref())?;
-    let trials = Trials::open(settings.clone(), fencepost).into_diagnostic()?;
-    check_jobs(arguments, &trials)?;
+    let mut first = settings(arguments, saved.as_ref())?;
+    first.picks_release = saved.is_none() && first.deployment.version.is_none();
+    let trials = Trials::open(first.clone(), fencepost).into_diagnostic()?;
+    let ending = report(arguments, &first, &trials, saved.as_ref(), &assumed, stop);
+    let (Err(_), Some(release)) = (&ending, trials.needed_release()) else { return ending };
+    drop(trials);
+    _ = writeln!(
+        io::stderr(),
+        "the servers lack a command of the program; starting again with `--release {release}`"
+    );
+    // The command of a replay and a saved plan then name this release too.
+    let arguments = &Arguments { release: Some(release.to_owned()), ..arguments.clone() };
+    let mut second = settings(arguments, None)?;
+    second.picks_release = true;
+    let trials = Trials::open(second.clone(), fencepost).into_diagnostic()?;
+    report(arguments, &second, &trials, None, &assumed, stop)
+}
+
+/// Runs the program, and writes the result.
+fn report(
+    arguments: &Arguments,
+    settings: &Settings,
+    trials: &Trials,
+    saved: Option<&SavedPlan>,
+    assumed: &Assumed,
+    stop: &UnixStream,
+) -> Result<Ending, Failed> {
+    check_jobs(arguments, trials)?;
     let scope = match arguments.faults.as_ref().map(|it| it.on(&settings.backend)) {
         _ if !arguments.assume.is_empty() || arguments.margins => Some(Scope::All),
         None => (arguments.seeds.is_none() && saved.is_none()).then_some(Scope::Plain),
         Some(faults) => faults.start_search(arguments).then_some(Scope::Cases(faults.cases)),
     };
-    let mut first = run(&trials, stop, "run 1", |workers| match &saved {
+    let mut first = run(trials, stop, "run 1", |workers| match saved {
         Some(saved) => workers.saved(saved),
         // Only the holds show a wait that is longer than the user allows.
         None if arguments.seeds.is_some()
@@ -350,22 +384,17 @@ fn judge(arguments: &Arguments, fencepost: &Path, stop: &UnixStream) -> Result<E
         return Err(miette!(help = help, "{message}").into());
     }
     // Only the first run shows whether `--setup` uses a server of `--with`.
-    check_jobs(arguments, &trials)?;
-    let search = Search {
-        arguments,
-        settings: &settings,
-        trials: &trials,
-        stop,
-        shares_files: first.has_written_files(),
-    };
+    check_jobs(arguments, trials)?;
+    let search =
+        Search { arguments, settings, trials, stop, shares_files: first.has_written_files() };
     if let Some(seeds) = &arguments.seeds {
         return Ok(search.hunt(&first, seeds)?);
     }
     if arguments.margins {
-        return Ok(search.margins(&first, &assumed, &arguments.only)?);
+        return Ok(search.margins(&first, assumed, &arguments.only)?);
     }
     if let Some(scope) = scope.filter(|_| !trial::is_stopped(stop)) {
-        first = search.verdict(&first, &scope, &assumed)?;
+        first = search.verdict(&first, &scope, assumed)?;
     } else if saved.is_none() {
         first = search.after_named(&first)?;
     }
@@ -382,7 +411,7 @@ fn judge(arguments: &Arguments, fencepost: &Path, stop: &UnixStream) -> Result<E
         let colour = output::wants_colour(&io::stdout());
         output::to_stdout(|out| write_text(out, &first, &replay, arguments.full, colour))?;
     }
-    let repeats = repeat(arguments, &trials, &mut first, stop)?;
+    let repeats = repeat(arguments, trials, &mut first, stop)?;
     let has_failed = repeats.failed > 0;
     let is_shown = arguments.full || arguments.format != TrialFormat::Text;
     let simulated = if has_failed && is_shown { first.simulated(stop) } else { None };

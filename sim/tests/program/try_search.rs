@@ -39,6 +39,48 @@ fn levels(report: &Value) -> Vec<&str> {
         .collect()
 }
 
+/// Returns a worker that ends each job with this command, and dies of any error.
+fn ending_with(command: &str) -> String {
+    format!(
+        "left = 1\nwhile left:\n lock = client.lock('a', 3); lock.acquire(); print('fencepost: acquired')\n \
+         left = sell(0.1); print('fencepost: released'); client.command({command}); time.sleep(0.2)"
+    )
+}
+
+#[test]
+fn a_command_that_the_default_release_lacks_brings_a_later_release() {
+    for (command, release) in [
+        ("'DELEX', 'a', 'IFEQ', lock.me", "redis-8.4"),
+        ("'SET', 'a', 0, 'IFEQ', lock.me, 'PX', 1", "redis-8.4"),
+        ("'EVAL', 'redis.call(\"delifeq\", KEYS[1], ARGV[1])', 1, 'a', lock.me", "valkey-9"),
+    ] {
+        let report = code("--faults none --stock 3", &ending_with(command));
+        assert_eq!(report["level"], "holds", "{report:#}");
+        assert!(
+            report["warnings"].to_string().contains(&format!("--release {release}")),
+            "{report:#}"
+        );
+    }
+}
+
+#[test]
+fn a_failure_after_a_command_that_the_named_release_lacks_is_not_judged() {
+    let lines = "lock = client.lock('a', 1); lock.acquire(); print('fencepost: acquired')\n\
+        try: client.command('SET', 'a', lock.me, 'IFEQ', lock.me, 'PX', 9000)\n\
+        finally: sell(2); print('fencepost: released'); os._exit(0)";
+    let report = code("--faults none --release redis-7.2", lines);
+    assert_eq!(report["level"], "not-judged", "{report:#}");
+    assert!(report.to_string().contains("`--release redis-8.4` has it"), "{report:#}");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_pass_says_that_a_copy_has_died_of_a_fault() {
+    let report = code("--faults drop-connection", &ending_with("'DEL', 'a'"));
+    assert_eq!(report["level"], "holds", "{report:#}");
+    assert!(report["warnings"].to_string().contains("started it again"), "{report:#}");
+}
+
 #[test]
 fn the_gate_names_a_release_before_the_commit_in_its_first_lines() {
     let output = mistake("--assume everyday", &["release-before-commit"]);

@@ -110,7 +110,7 @@ fn a_run_that_could_not_have_shown_a_failure_is_not_judged() {
         ),
         (
             "0 1 SET / 0 1 acquired / 0 2 SET",
-            |it| it.observations.refusal = Some(("XADD".to_owned(), "")),
+            |it| "XADD".clone_into(&mut it.observations.refusal.get_or_insert_default().error),
             "refused a command (XADD)",
         ),
         (SOUND, |it| it.copies.iter_mut().for_each(|it| it.failed = true), "Every copy ended"),

@@ -8,7 +8,7 @@ use super::evidence::sees_data;
 use super::findings::Stuck;
 use super::progress::{describe, forgotten_locks, lockout};
 use super::safety::{NoHolds, why_no_holds};
-use crate::log::Log;
+use crate::log::{Log, Refusal};
 use crate::plan::Trigger;
 use crate::settings::Settings;
 use crate::time::Time;
@@ -36,17 +36,21 @@ pub fn of(settings: &Settings, log: &Log) -> Vec<String> {
     // With one holder, these two are doubts.
     if observations.contention.holders.len() > 1 {
         warnings.extend(deaths(log));
-        warnings.extend(observations.refusal.iter().map(|(error, next_step)| {
+        warnings.extend(observations.refusal.iter().map(|Refusal { error, next_step, .. }| {
             format!("The model refused a command ({error}). {next_step}")
         }));
     }
     warnings.extend(log.host.closed_ports.iter().chain(&log.host.warnings).cloned());
-    warnings.extend(observations.restarted.iter().map(|(copy, ended)| {
-        let name = &settings.copies[*copy];
-        format!("{name} ended with {ended} after a fault, and fencepost started it again.")
-    }));
+    warnings.extend(restarted(log));
     warnings.extend(blind_spots(settings, log));
     warnings
+}
+
+/// Says that a copy has not survived a fault. A pass then relies on something that restarts it.
+pub fn restarted(log: &Log) -> Option<String> {
+    let (copy, ended) = log.observations.restarted.as_ref()?;
+    let name = &log.copies[*copy].name;
+    Some(format!("{name} ended with {ended} after a fault, and fencepost started it again."))
 }
 
 /// Says that two holders were not judged, and why.

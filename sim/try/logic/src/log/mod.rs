@@ -28,7 +28,7 @@ pub use self::attempts::{Aftermath, AttemptRecord, Behind, Handover, LONGEST_LAG
 pub use self::commands::{LockCommand, LockCommands};
 pub use self::jobs::{AT_ONCE, Job, Jobs, NextStep};
 pub use self::lock::{Client, Leftover, LockRecord, LockState};
-pub use self::observations::{Contention, Lines, Observations, ShopUse, Standstill};
+pub use self::observations::{Contention, Lines, Observations, Refusal, ShopUse, Standstill};
 pub use self::output::{CopyReport, LAST_LINES, OutputLine, Verification};
 pub use self::rounds::{Missed, Played, RoundsRecord};
 pub use self::statements::{FailingWrite, Statements, StrayRelease, Unanswered};
@@ -117,7 +117,7 @@ pub struct Host {
     /// The words of the SQL that `--verify` has sent to real servers, in lower case.
     /// Its tables are among them.
     pub verify_words: BTreeSet<String>,
-    /// The same for its commands to Redis. A lock there may have the name of a table.
+    /// The same for its requests to Redis or ZooKeeper. A lock there may have the name of a table.
     pub verify_keys: BTreeSet<String>,
     /// The result of `--verify` on data that no copy has touched, if it was needed.
     pub untouched: Option<Verification>,

@@ -18,10 +18,20 @@ pub struct Observations {
     pub escaped: Option<usize>,
     /// The first copy that has started again, and how it had ended.
     pub restarted: Option<(usize, String)>,
-    /// The first command that a simulated server does not have: its error, and what the user can do.
-    pub refusal: Option<(String, &'static str)>,
+    pub refusal: Option<Refusal>,
     /// The most CPU time that one hold has taken. In virtual time, it uses up no lease.
     pub computed: Duration,
+}
+
+/// A command that a simulated server does not have.
+#[derive(Clone, Debug, Default)]
+pub struct Refusal {
+    pub error: String,
+    pub next_step: String,
+    /// A release that has it.
+    pub release: Option<&'static str>,
+    /// Whether a lock or data may depend on it. Clients also try commands when they connect, and go on without them.
+    pub is_needed: bool,
 }
 
 /// Who has wanted the lock, and who has had it.

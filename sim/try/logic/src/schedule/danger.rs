@@ -19,7 +19,9 @@ use fencepost_search::{Phase, State};
 use fencepost_world::SimTime;
 
 use super::injected::Injected;
-use super::outdated::{has_old_place, has_old_vote, is_late_grant, is_unconfirmed};
+use super::outdated::{
+    has_old_place, has_old_vote, is_late_grant, is_unconfirmed, works_unconfirmed,
+};
 use super::releases::{LateReleases, Race};
 use super::view::View;
 use crate::lease::Expiry;
@@ -79,7 +81,8 @@ impl Danger {
             now <= faults.begins + record.size && view.lock.holders().iter().any(|it| *it != copy);
         self.is_outdated |= (0..new).any(|later| {
             let past = &view.steps[..view.steps.len() - later];
-            relies_on_old_answer(past, &record.attempt, copy, faults.begins, baseline)
+            let has_lines = view.observations.lines.has_any;
+            relies_on_old_answer(past, &record.attempt, copy, faults.begins, baseline, has_lines)
         });
         // `have_resumed_sessions` gives the reason for the third.
         let is_soon_after_outage =
@@ -168,6 +171,7 @@ fn relies_on_old_answer(
     copy: usize,
     begins: SimTime,
     baseline: &Baseline,
+    has_lines: bool,
 ) -> bool {
     let ((Expiry::After(lease), _) | (_, Some(lease))) = (baseline.expiry, baseline.real_lease)
     else {
@@ -186,7 +190,8 @@ fn relies_on_old_answer(
         && !attempt.keeps_server_down()
         && attempt.row.act != Act::CutWithClient;
     attempt.hits_servers()
-        && (is_unconfirmed(steps, lease)
+        && (has_lines && is_unconfirmed(steps, lease)
+            || !has_lines && works_unconfirmed(steps, lease, begins)
             || has_sessions && has_old_place(steps, lease)
             || has_votes && has_old_vote(steps, lease, begins))
 }

@@ -8,6 +8,7 @@
 use std::time::Duration;
 
 use fencepost_core::lean::VecSet;
+use fencepost_protocols::Purpose;
 use fencepost_search::{Phase, State};
 use fencepost_world::SimTime;
 
@@ -20,6 +21,20 @@ pub fn is_unconfirmed(steps: &[Step], lease: Duration) -> bool {
     last.kind.state == State::Holding
         && last.kind.phase != Phase::Start
         && earlier.find(|it| confirms(it)).is_some_and(|it| it.at + lease < last.at)
+}
+
+/// The same for a copy that prints no lines. It may have stepped down in silence, so only a request for its data shows
+/// that it still relies on the lock. The fault began at `since`.
+pub fn works_unconfirmed(steps: &[Step], lease: Duration, since: SimTime) -> bool {
+    let is_work =
+        |it: &Step| it.kind.request.is_of_shop || it.kind.request.purpose() == Some(Purpose::Write);
+    let Some(last) = steps.last().filter(|it| is_work(it)) else {
+        // Work on a file, or on the lock's own server, is not among these requests.
+        return is_unconfirmed(steps, lease) && !steps.iter().any(is_work);
+    };
+    let own = steps.iter().enumerate().rev().filter(|(_, it)| it.copy == last.copy);
+    own.take_while(|(_, it)| it.at >= since && it.kind.phase != Phase::Start)
+        .any(|(place, _)| is_unconfirmed(&steps[..=place], lease))
 }
 
 /// Whether the last step is a grant, and no server has answered the copy for a whole lease since it
@@ -114,6 +129,28 @@ mod tests {
                 step(0, 7, Phase::Coming, "a"),
             ];
             assert_eq!(is_unconfirmed(&steps, LEASE), expected, "{copy} {phase:?}");
+        }
+    }
+
+    #[test]
+    fn a_silent_leader_relies_on_its_old_lock_only_if_it_works_without_a_new_grant() {
+        let order = |seconds| {
+            let mut order = step(0, seconds, Phase::Sent, "a");
+            order.kind.request.is_of_shop = true;
+            order
+        };
+        let [grant, hello, reply, new_grant] =
+            [(1, Phase::Start), (9, Phase::Sent), (9, Phase::Coming), (9, Phase::Start)]
+                .map(|(seconds, phase)| step(0, seconds, phase, "a"));
+        let (early, late) = (order(2), order(10));
+        for (why, steps, expected) in [
+            ("it only reconnects", vec![&grant, &early, &hello], false),
+            ("its work is unseen", vec![&grant, &hello], true),
+            ("it works on", vec![&grant, &early, &hello, &reply, &late], true),
+            ("it has a new grant", vec![&grant, &early, &hello, &new_grant, &late], false),
+        ] {
+            let steps = Vec::from_iter(steps.into_iter().cloned());
+            assert_eq!(works_unconfirmed(&steps, LEASE, SimTime::ZERO), expected, "{why}");
         }
     }
 

@@ -137,12 +137,15 @@ pub struct CaseResults {
     pub runs: u64,
     /// The warnings about a write outside of a hold and about a lock that stays.
     pub misuses: Vec<String>,
+    /// The first warning about a copy that has not survived a fault.
+    pub restart: Option<String>,
 }
 
 impl CaseResults {
     pub fn append(&mut self, mut later: Self) {
         self.results.append(&mut later.results);
         self.runs += later.runs;
+        self.restart = self.restart.take().or(later.restart);
         if self.misuses.is_empty() {
             self.misuses = later.misuses;
         }

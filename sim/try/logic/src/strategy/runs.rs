@@ -17,7 +17,7 @@ use super::near_misses;
 use super::progress::Progress;
 use super::results::{CaseResults, FaultResult, doubt_of};
 use super::runner::{Judged, RunError, Runner, run_unless_stopped};
-use crate::checkers::VERIFY;
+use crate::checkers::{VERIFY, restarted};
 use crate::log::{Log, NearMiss};
 use crate::plan::{Arrival, Attempt, Baseline, Faults, Plan, Series};
 use crate::time::TICK;
@@ -242,6 +242,7 @@ impl Runs<'_> {
         let run = Arc::new(run);
         let settings = self.runner.settings();
         let mut done = BTreeSet::new();
+        self.case.restart = self.case.restart.take().or_else(|| restarted(&run.log));
         if self.case.misuses.is_empty() {
             self.case.misuses.clone_from(&run.findings.misuses);
         }

@@ -148,6 +148,9 @@ pub fn warnings(search: &Search<'_>) -> Vec<String> {
     if search.first.findings.misuses.is_empty() && !search.is_whole {
         all.extend(search.by_case.iter().flat_map(|it| &it.misuses).next().cloned());
     }
+    if !search.is_whole && !search.within().any(|it| it.has_failed) {
+        all.extend(search.by_case.iter().find_map(|it| it.restart.clone()));
+    }
     all.extend(search.late.as_ref().and_then(|it| it.warning.clone()));
     let is_power_loss = |it: &FaultResult| {
         it.attempt.hits_servers()

@@ -69,6 +69,9 @@ pub struct Settings {
     /// Whether the user has given `--assume`.
     #[doc(hidden)]
     pub has_limits: bool,
+    /// Whether fencepost may choose the release, since neither the user nor a saved plan has.
+    #[doc(hidden)]
+    pub picks_release: bool,
     /// A shell command that sends requests to the copies. It needs virtual time.
     #[doc(hidden)]
     pub load: Option<OsString>,
@@ -105,6 +108,7 @@ impl Settings {
             servers: Vec::new(),
             redis_port: None,
             has_limits: false,
+            picks_release: false,
             load: None,
             workers: Vec::new(),
             date: None,

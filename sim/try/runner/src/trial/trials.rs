@@ -8,7 +8,9 @@ use std::rc::Rc;
 use std::sync::{Arc, Once};
 use std::time::Duration;
 
-use fencepost_try_logic::checkers::{check, has_nothing_to_judge, long_computation};
+use fencepost_try_logic::checkers::{
+    check, has_nothing_to_judge, long_computation, without_failure_of_model,
+};
 use fencepost_try_logic::log::{End, Log, Reads, Verification};
 use fencepost_try_logic::plan::{Faults, Plan};
 use fencepost_try_logic::strategy::{Answer, Judged, learn_reading};
@@ -130,6 +132,21 @@ impl Trials {
     #[doc(hidden)]
     pub fn shares_data(&self) -> bool {
         self.application().shares_data()
+    }
+
+    /// Turns a failure into "not judged" if the simulated servers lack a command that the program needs.
+    /// This comes after a search, which could otherwise go on and pass.
+    pub(super) fn excuse(&self, trial: &mut Trial) {
+        if let Some(findings) = without_failure_of_model(&trial.run.findings, trial.log()) {
+            let run = Arc::new(Judged { findings, log: trial.log().clone() });
+            *trial = self.trial(Answer::of(run, &self.program.given));
+        }
+    }
+
+    /// Returns the release that the program needs, after a run has ended with an error for lack of it.
+    #[doc(hidden)]
+    pub fn needed_release(&self) -> Option<&'static str> {
+        self.program.needs.get().release
     }
 
     pub(super) fn takes_real_time(&self) -> bool {

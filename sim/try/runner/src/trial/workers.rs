@@ -140,6 +140,7 @@ impl Workers<'_> {
     }
 
     fn explain_with(&self, trial: &mut Trial, may_replay: bool) {
+        self.trials.excuse(trial);
         let found = trial.has_failed().then(|| strategy::collision(self, &trial.run, may_replay));
         trial.explain_by(found.flatten());
     }

@@ -299,7 +299,9 @@ impl<'l> Case<'l> {
             }
             last.entry(lock).or_default().entry(&ask.server).or_insert(ask);
         }
-        let has_failed = |it: &&Exchange| it.reply.is_none() || !it.is_granted();
+        let has_failed = |it: &&Exchange| {
+            (it.reply.is_none() || !it.is_granted()) && !self.had_grant(update, it)
+        };
         // The lock may have moved to another master, so the last server has to refuse as well as
         // most.
         let refused_by_majority = last
@@ -335,6 +337,23 @@ impl<'l> Case<'l> {
             cause: mistake::FAILED_ACQUIRE,
             update,
             shown: vec![ask],
+        })
+    }
+
+    /// Whether a job has asked for a lock that the server had last granted to this very job. Its own key refuses it then.
+    fn had_grant(&self, update: Update<'l>, ask: &Exchange) -> bool {
+        let Some(lock) = asked(ask, Role::Take, &self.roles) else { return false };
+        let is_for = |it: &Exchange, role| asked(it, role, &self.roles).as_ref() == Some(&lock);
+        let earlier = self.log.traffic.exchanges.iter().take_while(|it| !ptr::eq(*it, ask));
+        let changes = earlier.filter(|it| {
+            it.server == ask.server
+                && (is_for(it, Role::Take) && it.is_granted()
+                    || is_for(it, Role::Release) && it.copy == ask.copy)
+        });
+        changes.last().is_some_and(|last| {
+            last.request.text == ask.request.text
+                && !last.ends_with_transaction()
+                && self.job(update).into_iter().any(|it| ptr::eq(it, last))
         })
     }
 

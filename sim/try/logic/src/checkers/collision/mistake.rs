@@ -115,6 +115,12 @@ pub const REPEATED_TOKEN: Cause = Cause {
     fix: "let the store issue the fencing token, since the lock's servers can give one out twice",
     ..LOCK_LOST
 };
+pub const FAILED_RENEWAL: Cause = cause(
+    Mistake::LockLost,
+    "stop the work if a renewal fails, and acquire the lock again before the next write",
+    &[Grant, Refusal, Write],
+    &[MixedJobs],
+);
 pub const SHORT_LEASE: Cause = cause(
     Mistake::LockLost,
     "make the lease longer than the work and its delays, or renew it while the job runs",

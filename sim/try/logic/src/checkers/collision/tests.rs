@@ -410,3 +410,45 @@ fn two_writes_with_different_tokens_are_to_the_same_row() {
     let write = "UPDATE item SET stock = 8 WHERE id = 1 AND token =";
     assert_eq!(pairs(&shop(&format!("1 READ 9 / 2 READ 9 / 2 {write} 1 / 1 {write} 2"))).len(), 1);
 }
+
+/// Returns the log of commands to Redis, each behind the number of its copy. They are a second apart.
+fn of_copies(text: &str) -> Log {
+    let (copies, commands): (Vec<_>, Vec<_>) =
+        text.split(" / ").map(|it| it.split_once(' ').unwrap()).unzip();
+    let mut traffic = redis(&commands.join(" / "));
+    for ((exchange, copy), second) in traffic.exchanges.iter_mut().zip(copies).zip(0..) {
+        exchange.copy = usize::from(copy == "2");
+        exchange.connection = ConnectionId(exchange.copy as _);
+        (exchange.sent, exchange.done) = (at(second * 1_000), Some(at(second * 1_000)));
+    }
+    with(shop("wait"), |it| it.traffic = traffic)
+}
+
+#[test]
+fn a_holder_that_its_own_key_refuses_has_not_failed_to_acquire() {
+    let ask = "1 SET lock a NX PX 900";
+    let race = "1 GET n -> +9 / 2 SET lock b NX PX 900 -> +OK / 2 GET n -> +9 / 1 SET n 8 -> +OK / 2 SET n 8 -> +OK";
+    for (between, has_failed) in [("", false), ("2 SET lock b NX PX 900 -> +OK / ", true)] {
+        let log = of_copies(&format!("{ask} -> +OK / {between}{ask} -> $-1 / {race}"));
+        assert_eq!(
+            collision(&log).mistake == Some(Mistake::FailedAcquire),
+            has_failed,
+            "{between}"
+        );
+    }
+}
+
+#[test]
+fn a_leader_that_writes_after_a_refused_renewal_is_shown_with_both_requests() {
+    let story = |reply: &str| {
+        let log = of_copies(&format!(
+            "1 SET lock a NX PX 900 -> +OK / 1 PEXPIRE lock 900 -> :1 / 2 SET lock b NX PX 900 -> +OK / \
+             2 RPUSH jobs 7 -> :1 / 1 PEXPIRE lock 900 -> {reply} / 1 RPUSH jobs 7 -> :2"
+        ));
+        Collision::of_failed_renewal(at(0), &settings(), &log)
+    };
+    let found = story(":0").unwrap();
+    let own = Vec::from_iter(found.rows.iter().filter(|it| it.side == 0).map(|it| &*it.text));
+    assert_eq!(own, ["SET lock a NX PX 900", "PEXPIRE lock 900 → 0", "RPUSH jobs 7"]);
+    assert_eq!((found.fix, story(":1")), (Some(mistake::FAILED_RENEWAL.fix), None));
+}

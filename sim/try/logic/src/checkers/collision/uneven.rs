@@ -1,5 +1,5 @@
 //! Tells of a job that has made a part of its writes, has made them twice, or has ignored that one
-//! of them failed.
+//! of them or a renewal failed.
 //!
 //! For example, a copy commits `UPDATE stock`, and crashes before `INSERT INTO orders`.
 //! Only other jobs show which writes belong together. So this module cannot find a write that all
@@ -9,10 +9,11 @@ use std::ptr;
 use std::time::Duration;
 
 use fencepost_core::lean::VecMap;
-use fencepost_product::Act;
+use fencepost_product::{Act, Need};
 use fencepost_protocols::Statement;
 use fencepost_world::SimTime;
 
+use super::locks::{asked, is_for_lock};
 use super::mistake;
 use super::rows::{
     Collision, Event, Events, MOST_SHOWN, event, faults, last_fault, of_job, remark, with_outages,
@@ -86,12 +87,12 @@ fn repeated(copy: usize, fault: SimTime, log: &Log) -> Option<[&Exchange; 4]> {
         .exchanges
         .iter()
         .filter(|it| it.copy == copy && commit.sent < it.sent && it.sent < again.sent);
-    let is_for_lock = |it: &Exchange| {
+    let changes_lock = |it: &Exchange| {
         matches!(roles.of(&it.request), Role::Take | Role::Release) && !it.locks_rows()
     };
     let mut calls = log.traffic.calls.iter().filter(|it| it.copy == copy);
     let has_new_call = calls.any(|it| commit.sent < it.at && it.at <= again.sent);
-    let is_same_job = !between.any(is_for_lock) && !has_new_call;
+    let is_same_job = !between.any(changes_lock) && !has_new_call;
     let has_load = !log.traffic.calls.is_empty();
     let is_soon_after_fault = || again.sent <= fault + RETRY_WITHIN;
     let is_retry = again.connection != first.connection
@@ -215,6 +216,36 @@ impl Collision {
         Self::named(cause, summary, &sides, &against(&done, log), log)
     }
 
+    /// Finds a write just after a failed renewal, at a time when a rival had got the lock.
+    pub(super) fn of_failed_renewal(
+        since: SimTime,
+        settings: &Settings,
+        log: &Log,
+    ) -> Option<Self> {
+        // RedLock survives the refusals of a minority.
+        if log.lock.facts.has(Need::IndependentServers) {
+            return None;
+        }
+        let (roles, exchanges, mut all) = (log.roles(), &log.traffic.exchanges, commits(log));
+        all.retain(|it| it.write.sent >= since && roles.of(&it.write.request) == Role::Write);
+        all.iter().find_map(|&Committed { place, write, .. }| {
+let earlier = || exchanges[..place].iter().rev();
+let renewal = earlier().find(|it| it.copy == write.copy && is_for_lock(it, &roles))?;
+let lock = asked(renewal, Role::Renewal, &roles).filter(|_| !renewal.is_granted())?;
+let mut grants = earlier().filter(|it| it.is_granted() && asked(it, Role::Take, &roles).as_ref() == Some(&lock));
+let taken = grants.next().filter(|it| it.copy != write.copy)?;
+let held = grants.find(|it| it.copy == write.copy)?;
+let of_rival = all.iter().map(|it| it.write).filter(|it| it.copy == taken.copy && it.sent >= taken.sent);
+let nearest = of_rival.min_by_key(|it| it.sent.elapsed().abs_diff(write.sent.elapsed()))?;
+let mut own = Vec::from([held, renewal, write].map(event));
+own.extend(faults(write.copy, [since, write.sent], settings, log));
+let sides = vec![(write, own), (nearest, vec![event(taken), event(nearest)])];
+let summary = format!("Copy {} went on after a failed renewal, and wrote although copy {} had got the lock.", write.copy + 1, taken.copy + 1);
+let (sides, against) = (with_outages(sides, settings, log), against(&[renewal, write], log));
+Self::named(mistake::FAILED_RENEWAL, summary, &sides, &against, log)
+})
+    }
+
     /// Returns the two jobs of a round in which no write was lost, repeated or left out.
     pub fn of_round(played: &Played, settings: &Settings, log: &Log) -> Option<Self> {
         let jobs = &log.rounds.jobs;
@@ -239,7 +270,9 @@ impl Collision {
             Self::named(mistake::REPEATED_JOB, summary, &sides, &against(&[sides[0].0], log), log)
         });
         let summary = format!("The data was wrong after this work of {copies}.");
-        named.or_else(|| Some(Self::of_facts(summary, sides, log)))
+        named
+            .or_else(|| Self::of_failed_renewal(played.began, settings, log))
+            .or_else(|| Some(Self::of_facts(summary, sides, log)))
     }
 
     /// Returns the order of which a copy has committed only a part, if the only fault of the run

@@ -22,7 +22,7 @@ use super::outages::time_to_rival;
 use super::{fit, measure};
 use crate::checkers::collision::Fencing;
 use crate::checkers::{
-    Doubt, Probed, doubt, has_rival_got_less, probed, repeated_number, unreleased_lock,
+    Doubt, Probed, doubt, has_rival_got_less, probed, repeated_number, restarted, unreleased_lock,
 };
 use crate::lease::LONGEST_LEASE;
 use crate::log::{End, Log, Missed, Played};
@@ -46,7 +46,7 @@ pub enum Survey<'r> {
 /// Returns a warning about a round that has passed.
 type Warning = fn(&Played, &Log, &Rounds) -> Option<String>;
 
-const WARNINGS: [Warning; 2] = [unreleased_lock, repeated_number];
+const WARNINGS: [Warning; 3] = [unreleased_lock, repeated_number, |_, log, _| restarted(log)];
 
 pub struct Player<'r> {
     runner: &'r dyn Runner,

@@ -56,7 +56,7 @@ fn arguments(words: &[Bytes]) -> &[Bytes] {
     words.get(keys.map_or(2, |it| 3 + usize::from(it))..).unwrap_or_default()
 }
 
-fn words(request: &Envelope) -> &[Bytes] {
+pub fn words(request: &Envelope) -> &[Bytes] {
     if let Message::Redis(words) = &request.message { words } else { &[] }
 }
 

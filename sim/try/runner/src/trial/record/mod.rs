@@ -6,6 +6,7 @@
 //! steps     requests and answers    commands  whom a Redis command would free
 //! faults    what the faults did     traffic   statements with their answers
 //! zookeeper its requests as statements
+//! refusals  a command that the simulated Redis lacks
 //! reentries a lock that its copy has failed to free, and takes again
 //! ```
 
@@ -15,6 +16,7 @@ pub mod lock;
 pub mod protocol;
 pub mod recorder;
 mod reentries;
+pub mod refusals;
 pub mod scripts;
 mod steps;
 pub mod traffic;

@@ -28,9 +28,6 @@ use crate::world::SimTime;
 use crate::world::history::{Event, History, MessageId, Record, RecordId};
 use crate::world::live::Live;
 
-/// The next step after a command that the model does not have.
-pub const USE_REAL_REDIS: &str = "`--with redis-server` runs a real Redis in place of the model.";
-
 /// Data that a copy has sent before its pause reaches fencepost within this time.
 const IN_FLIGHT: Duration = Duration::from_millis(500);
 
@@ -341,10 +338,6 @@ impl Recorder {
                     self.copies.computed.extend(computed(copy).map(|it| (copy, it)));
                 }
                 let reply = history.message(message);
-                if self.observations.refusal.is_none() {
-                    let error = self.protocol.unsupported(&reply.message);
-                    self.observations.refusal = error.map(|it| (readable(&it), USE_REAL_REDIS));
-                }
                 let is_look = lock.on_reply(self.protocol, copy, id, record.at, reply);
                 if is_look && !self.unnoted.freed.contains(&copy) {
                     self.activity.push(Activity::Looks(copy));

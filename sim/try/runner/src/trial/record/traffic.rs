@@ -39,30 +39,30 @@ pub struct Reader {
     /// The changes of keys in the simulated Redis. A program can turn the events of a real one off.
     changes: scripts::Changes,
     lacks_events: bool,
-    queues_of_zookeeper: zookeeper::Queues,
+    zookeeper: zookeeper::Locks,
     /// The number of records that it has read.
     seen: usize,
 }
 
-/// Returns the requests in a message of a copy.
-pub fn requests_in(message: &Message) -> Vec<Request> {
-    let request = |it: &Operation| {
-        if let Operation::Request(request) = it { Some(request.clone()) } else { None }
-    };
-    match message {
-        Message::Redis(words) => vec![Request::of_redis(words)],
-        Message::Shop(request) => vec![of_shop(*request)],
-        Message::ZooKeeper(packet) => Vec::from_iter(zookeeper::request(packet)),
-        other => other
-            .get::<Chunk>()
-            .map_or(&[][..], Chunk::operations)
-            .iter()
-            .filter_map(request)
-            .collect(),
-    }
-}
-
 impl Reader {
+    /// Returns the requests in a message of a copy.
+    pub fn requests_in(&mut self, message: &Message) -> Vec<Request> {
+        let request = |it: &Operation| {
+            if let Operation::Request(request) = it { Some(request.clone()) } else { None }
+        };
+        match message {
+            Message::Redis(words) => vec![Request::of_redis(words)],
+            Message::Shop(request) => vec![of_shop(*request)],
+            Message::ZooKeeper(packet) => Vec::from_iter(self.zookeeper.request(packet)),
+            other => other
+                .get::<Chunk>()
+                .map_or(&[][..], Chunk::operations)
+                .iter()
+                .filter_map(request)
+                .collect(),
+        }
+    }
+
     /// Reads the new records. If the run has a real Redis, `of_real` has the changes of its keys as far as they are known.
     pub fn follow(
         &mut self,
@@ -140,7 +140,8 @@ impl Reader {
         server: &str,
         at: SimTime,
     ) {
-        let requests = requests_in(&sent.message);
+        let requests = self.requests_in(&sent.message);
+        self.zookeeper.drop_parents(&mut self.traffic.exchanges);
         let (connection, is_of_shop) = (sent.connection, matches!(sent.message, Message::Shop(_)));
         for request in requests {
             let place = self.traffic.exchanges.len();
@@ -176,8 +177,7 @@ impl Reader {
             Message::ShopReply(reply) => of_shop_reply(*reply),
             Message::ZooKeeper(packet) => {
                 let request = waiting.front().map(|it| &exchanges[*it].request);
-                let Some(reply) =
-                    request.and_then(|it| self.queues_of_zookeeper.reply(sent.to, it, packet))
+                let Some(reply) = request.and_then(|it| self.zookeeper.reply(sent.to, it, packet))
                 else {
                     return;
                 };

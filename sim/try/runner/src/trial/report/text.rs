@@ -135,8 +135,8 @@ pub fn complaint(trial: &Trial) -> Option<(String, String)> {
         }
     };
     let refusal = log.observations.refusal.iter();
-    let refusal = refusal
-        .map(|(error, next_step)| format!("The model refused a command ({error}).\n{next_step}"));
+    let refusal =
+        refusal.map(|it| format!("The model refused a command ({}).\n{}", it.error, it.next_step));
     let closed_ports = [&log.host.refused_before[..], &log.host.closed_ports].concat();
     let lines = excerpt::of_copy(copy);
     let printed = match lines.is_empty() {

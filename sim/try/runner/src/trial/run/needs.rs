@@ -2,6 +2,9 @@
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use fencepost_try_logic::log::Refusal;
+
+use crate::trial::error::TrialError;
 use crate::trial::servers::data::Prepared;
 use crate::trial::servers::definition::Definition;
 use crate::trial::servers::logins::Admission;
@@ -17,6 +20,8 @@ pub struct Needs {
     pub usual_port: Option<u16>,
     /// Whether the copies have to run on for `--verify`. Otherwise they end before it, so that they keep no lock of a database.
     pub keeps_copies: bool,
+    /// A release with a command that the default one lacks. All runs have to start again with it.
+    pub release: Option<&'static str>,
     /// Counts the needs that make a run start again.
     pub changes: u32,
 }
@@ -46,6 +51,22 @@ pub struct Application<'a> {
 impl Application<'_> {
     pub fn admissions(&self, server: &Definition) -> Vec<Admission> {
         self.needs.get().admissions.iter().filter(|it| it.server == server.name).cloned().collect()
+    }
+
+    /// Fails if fencepost has to pick another release. Returns the warning about one that it has picked.
+    pub fn check_release(&self, refusal: Option<&Refusal>) -> Result<Option<String>, TrialError> {
+        match (self.settings.deployment.version, refusal) {
+            _ if !self.settings.picks_release => Ok(None),
+            (Some(picked), _) => Ok(Some(format!(
+                "fencepost ran again with `--release {}`, since the default release lacks a command of the program.",
+                picked.as_str()
+            ))),
+            (None, Some(Refusal { release: Some(release), error, .. })) => {
+                self.needs.get().release = Some(*release);
+                Err(TrialError::Ended(format!("the model refused a command ({error})")))
+            }
+            _ => Ok(None),
+        }
     }
 
     /// Whether all runs use the same data.

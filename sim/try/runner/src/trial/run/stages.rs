@@ -20,7 +20,8 @@ use crate::check::parts::facts;
 use crate::trial::error::TrialError;
 use crate::trial::readable::readable;
 use crate::trial::record::faults;
-use crate::trial::record::recorder::USE_REAL_REDIS;
+use crate::trial::record::refusals::{USE_REAL_REDIS, refusal};
+use crate::trial::record::traffic::Reader;
 use crate::world::history::{Event, History, Record};
 use crate::world::live::{Live, Outside};
 use crate::world::{Run, SimTime, World};
@@ -57,7 +58,7 @@ pub struct Stages<'t> {
     /// The run, once the world has gone on for `--verify`.
     run: Option<Run>,
     verification: Option<Verification>,
-    /// The words that `--verify` has sent to the Redis of the run.
+    /// The words that `--verify` has sent to the Redis or ZooKeeper of the run.
     verify_keys: BTreeSet<String>,
     harness: Harness<'t>,
 }
@@ -85,11 +86,17 @@ impl<'t> Stages<'t> {
     pub fn run(mut self, world: World) -> Result<Log, TrialError> {
         let whole = world.run_recorded(self.harness.copies.nodes[0], &mut self)?;
         let host = self.host();
+        let (settings, recorder) = (self.application.settings, &mut self.harness.recorder);
+        let release = settings.deployment.redis().unwrap_or_default();
+        recorder.observations.refusal =
+            refusal(&whole.history, &self.harness.copies.nodes, recorder.protocol, release);
         // These keep the supervisor alive, which has to end with the harness.
         drop((self.stage, self.setup, self.verify));
         let (mut run, mut harness) = (self.run.unwrap_or(whole), self.harness);
         // The refusal may be the cause of any other failure.
         harness.links.guarded_port.iter().try_for_each(|it| it.check())?;
+        let picked =
+            self.application.check_release(harness.recorder.observations.refusal.as_ref())?;
         harness
             .stop_work(&run, self.plan.keeps_copies)
             .map_err(|it| it.after(&host.closed_ports))?;
@@ -145,7 +152,8 @@ impl<'t> Stages<'t> {
             verification: self.verification,
             span,
             host: Host {
-                warnings: [scenario.misplaced_settings(), host.warnings].concat(),
+                warnings: [Vec::from_iter(picked), scenario.misplaced_settings(), host.warnings]
+                    .concat(),
                 ..host
             },
         })
@@ -336,10 +344,17 @@ impl Outside for Stages<'_> {
             .iter()
             .filter(|it| self.run.is_some() && Some(it.node) == self.harness.copies.hooks_node)
         {
-            if let Event::Sent(id) = record.event
-                && let Message::Redis(words) = &history.message(id).message
-            {
-                self.verify_keys.extend(words.iter().flat_map(|it| words_of(it)));
+            let Event::Sent(id) = record.event else { continue };
+            match &history.message(id).message {
+                Message::Redis(words) => {
+                    self.verify_keys.extend(words.iter().flat_map(|it| words_of(it)))
+                }
+                packet @ Message::ZooKeeper(_) => {
+                    let requests = Reader::default().requests_in(packet);
+                    self.verify_keys
+                        .extend(requests.iter().flat_map(|it| words_of(it.text.as_bytes())));
+                }
+                _ => {}
             }
         }
         if let Some(error) = self.refusal(history, records) {

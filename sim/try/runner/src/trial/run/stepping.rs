@@ -9,7 +9,6 @@ use fencepost_try_logic::schedule::{Activity, Command};
 use super::harness::Harness;
 use super::shop::HttpRequest;
 use crate::serve::gateway::ClientId;
-use crate::trial::record::traffic::requests_in;
 use crate::world::RunError;
 use crate::world::live::Live;
 
@@ -67,8 +66,10 @@ impl Harness<'_> {
             let request = self.recorder.request_of(&Message::Shop(http.request));
             self.note_escape(&http, request.is_order());
             self.recorder.steps.before(http.copy, request, &self.recorder.lock.borrow());
-            let requests =
-                self.scheduler.reads_requests().then(|| requests_in(&Message::Shop(http.request)));
+            let requests = self
+                .scheduler
+                .reads_requests()
+                .then(|| self.recorder.reader.requests_in(&Message::Shop(http.request)));
             let id = requests.and_then(|it| self.add_unsent(http.copy, "store", it, world));
             self.stepping.requests.push((http, id));
         }
@@ -106,7 +107,7 @@ impl Harness<'_> {
                 let requests = self
                     .scheduler
                     .reads_requests()
-                    .then(|| requests_in(message))
+                    .then(|| self.recorder.reader.requests_in(message))
                     .zip(gateway.server_of(*id));
                 drop(gateway);
                 let unsent = requests.and_then(|(it, server)| {
