@@ -189,9 +189,15 @@ fn relies_on_old_answer(
     let has_votes = baseline.facts.has(Need::IndependentServers)
         && !attempt.keeps_server_down()
         && attempt.row.act != Act::CutWithClient;
+    // The steps do not show work on a file, or on the lock's own server.
+    let is_work_seen =
+        baseline.uses_shop || baseline.writes.is_some() && !baseline.locks_on_real_server();
+    let has_old_lock = || match is_work_seen && !has_lines {
+        true => works_unconfirmed(steps, lease, begins),
+        false => is_unconfirmed(steps, lease),
+    };
     attempt.hits_servers()
-        && (has_lines && is_unconfirmed(steps, lease)
-            || !has_lines && works_unconfirmed(steps, lease, begins)
+        && (has_old_lock()
             || has_sessions && has_old_place(steps, lease)
             || has_votes && has_old_vote(steps, lease, begins))
 }

@@ -26,12 +26,10 @@ pub fn is_unconfirmed(steps: &[Step], lease: Duration) -> bool {
 /// The same for a copy that prints no lines. It may have stepped down in silence, so only a request for its data shows
 /// that it still relies on the lock. The fault began at `since`.
 pub fn works_unconfirmed(steps: &[Step], lease: Duration, since: SimTime) -> bool {
-    let is_work =
-        |it: &Step| it.kind.request.is_of_shop || it.kind.request.purpose() == Some(Purpose::Write);
-    let Some(last) = steps.last().filter(|it| is_work(it)) else {
-        // Work on a file, or on the lock's own server, is not among these requests.
-        return is_unconfirmed(steps, lease) && !steps.iter().any(is_work);
+    let is_work = |it: &Step| {
+        it.kind.request.is_of_shop || it.kind.request.purpose() > Some(Purpose::Session)
     };
+    let Some(last) = steps.last().filter(|it| is_work(it)) else { return false };
     let own = steps.iter().enumerate().rev().filter(|(_, it)| it.copy == last.copy);
     own.take_while(|(_, it)| it.at >= since && it.kind.phase != Phase::Start)
         .any(|(place, _)| is_unconfirmed(&steps[..=place], lease))
@@ -145,7 +143,7 @@ mod tests {
         let (early, late) = (order(2), order(10));
         for (why, steps, expected) in [
             ("it only reconnects", vec![&grant, &early, &hello], false),
-            ("its work is unseen", vec![&grant, &hello], true),
+            ("it has not worked yet", vec![&grant, &hello], false),
             ("it works on", vec![&grant, &early, &hello, &reply, &late], true),
             ("it has a new grant", vec![&grant, &early, &hello, &new_grant, &late], false),
         ] {

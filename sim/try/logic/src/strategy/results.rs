@@ -151,6 +151,19 @@ impl CaseResults {
         }
     }
 
+    /// Drops the doubts that only a rival was missing, if rounds with the same fault had that rival, and the store
+    /// refused the stale write each time.
+    pub fn drop_fenced_doubts(&mut self) {
+        let rounds: Fencing = self.results.iter().map(|it| it.fencing.clone()).sum();
+        if rounds.refused > 0 && rounds.refused == rounds.overlapped {
+            for result in &mut self.results {
+                if result.lacked_rival && !result.blocked.is_in_vain {
+                    result.doubt = None;
+                }
+            }
+        }
+    }
+
     pub fn least(&self, goal: Goal) -> Option<&FaultResult> {
         self.results.iter().filter(|it| it.shows(goal)).min_by_key(|it| it.size)
     }

@@ -13,7 +13,7 @@ use std::time::Duration;
 use fencepost_product::{Group, Row, Sizes};
 use fencepost_search::table::{self, ALL_LIMITS, CUT, EVERYDAY, LATE_WRITE, PAUSE};
 use fencepost_search::{Goal, Limits, State, is_of_clock};
-use fencepost_world::judge::Level;
+use fencepost_world::judge::{Level, ViolationKind};
 
 use super::late::LateResults;
 use super::progress::Progress;
@@ -160,6 +160,9 @@ impl<'s> Search<'s> {
                 Some(known) => known.append(case),
                 None => self.by_case.push(case),
             }
+        }
+        if self.runner.settings().accepts(ViolationKind::TwoHolders) {
+            self.by_case.iter_mut().for_each(CaseResults::drop_fenced_doubts);
         }
         // The summary adds up the runs of all cases, so any case can have these.
         if let Some(case) = self.by_case.first_mut() {

@@ -438,3 +438,15 @@ fn a_pause_until_a_rival_follows_the_everyday_size_and_comes_before_the_larger_o
         [(1, Until::Size), (14, Until::RivalWorks), (4, Until::Size), (14, Until::Size)]
     );
 }
+
+#[test]
+fn a_missing_rival_is_no_doubt_if_the_store_has_refused_each_stale_write_of_the_rounds() {
+    for (overlapped, refused, is_doubted) in [(0, 0, true), (2, 1, true), (2, 2, false)] {
+        let runner = one_each(|_, it| it.near_miss = Some(NearMiss::Outdated));
+        let mut case = make(&runner, baseline(), pauses(1));
+        let fencing = &mut case.results[0].fencing;
+        (fencing.overlapped, fencing.refused) = (overlapped, refused);
+        case.drop_fenced_doubts();
+        assert_eq!(!causes(&case).is_empty(), is_doubted, "{refused} of {overlapped}");
+    }
+}
