@@ -137,14 +137,30 @@ pub struct CaseResults {
     pub runs: u64,
     /// The warnings about a write outside of a hold and about a lock that stays.
     pub misuses: Vec<String>,
+    /// The first warning about a copy that has not survived a fault.
+    pub restart: Option<String>,
 }
 
 impl CaseResults {
     pub fn append(&mut self, mut later: Self) {
         self.results.append(&mut later.results);
         self.runs += later.runs;
+        self.restart = self.restart.take().or(later.restart);
         if self.misuses.is_empty() {
             self.misuses = later.misuses;
+        }
+    }
+
+    /// Drops the doubts that only a rival was missing, if rounds with the same fault had that rival, and the store
+    /// refused the stale write each time.
+    pub fn drop_fenced_doubts(&mut self) {
+        let rounds: Fencing = self.results.iter().map(|it| it.fencing.clone()).sum();
+        if rounds.refused > 0 && rounds.refused == rounds.overlapped {
+            for result in &mut self.results {
+                if result.lacked_rival && !result.blocked.is_in_vain {
+                    result.doubt = None;
+                }
+            }
         }
     }
 
