@@ -31,7 +31,7 @@ use crate::schedule::view::{Command, ORDER, Process};
 use crate::time::OPEN;
 
 /// The last rival comes this long before the end of a delay, when the least of a lease is left.
-const LAST_CALL: Duration = Duration::from_millis(50);
+pub const LAST_CALL: Duration = Duration::from_millis(50);
 /// A job mostly tries again within this time after an error.
 const BACKOFF: Duration = Duration::from_secs(5);
 
@@ -196,7 +196,7 @@ impl Faults {
                     }
                     _ => since + length,
                 };
-                if effect != Effect::Settling {
+                if effect != Effect::Settling || turn.is_at_work(played) {
                     self.ask_again(end, round, pair, played, turn);
                 }
                 return false;
@@ -384,26 +384,21 @@ impl Faults {
         let copy = self.hit.copy;
         let awaits_rival = self.awaits_rival(round, pair, played, turn);
         let runs = turn.view.processes[copy] == Process::Runs;
-        let begins_next = turn.next.iter().any(|it| it.unsent.copy == copy && it.begins_job);
-        let is_at_work =
-            runs && played.job.is_none_or(|it| !turn.jobs().all[it].is_over && !begins_next);
+        let is_at_work = turn.is_at_work(played);
+        let awaits_servers = matches!(effect, Effect::RestOfOutage | Effect::Settling);
+        if awaits_servers && !awaits_rival && !is_at_work {
+            turn.slow_workers(round);
+        }
         match effect {
             // A rival needs time to get around the dead server while the job has its lock.
             Effect::ServerDown if round.step != kind.middle().id => false,
             Effect::Outage if self.hit.unsent.is_none() => false,
             Effect::RestOfOutage => self.outage.as_ref().is_some_and(|outage| {
-                if !awaits_rival && !is_at_work {
-                    turn.slow_workers(round);
-                }
                 // The work of a rival ends only an outage that the servers have noticed.
                 let may_end_early = (is_cut(round.row.act) || round.kills_master())
                     && (turn.now >= outage.back || outage.has_new_master(turn));
                 (awaits_rival || !may_end_early) && !turn.is_past(outage.over)
             }),
-            Effect::Settling => {
-                turn.slow_workers(round);
-                true
-            }
             Effect::Pause | Effect::Late | Effect::ServerDown | Effect::Outage => {
                 turn.waits.requests.extend(self.hit.unsent);
                 turn.waits.copies.extend((effect != Effect::Late).then_some(copy));
@@ -416,7 +411,7 @@ impl Faults {
                 awaits_rival
             }
             Effect::Cut => awaits_rival || round.size <= EVERYDAY,
-            Effect::SlowDisk | Effect::LateAndCrash | Effect::SplitVote => true,
+            Effect::SlowDisk | Effect::LateAndCrash | Effect::SplitVote | Effect::Settling => true,
             Effect::Sigterm => {
                 let is_early = !turn.is_past(played.began + kind.length + turn.plan.longest_stop);
                 if runs && awaits_rival && is_early {

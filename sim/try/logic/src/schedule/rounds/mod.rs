@@ -6,6 +6,10 @@
 //! rival      held back        held back              SET lock  …        another job on the item
 //! ```
 //!
+//! **The law:** from a fault until the job that it has hit is over, no rival is held back, except
+//! to order two requests. Otherwise the scheduler would do the work of the lock. `stages` asserts
+//! this until the probe begins. By then, the job has ended, or has overrun its usual length.
+//!
 //! It follows the traffic, and knows no lock. It judges nothing: `checkers::probe` reads its
 //! record. `RUST_LOG=fencepost_try_logic=debug` shows each decision.
 //!

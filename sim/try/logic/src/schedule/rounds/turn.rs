@@ -9,9 +9,9 @@ use std::time::Duration;
 
 use fencepost_world::SimTime;
 
-use crate::log::{Jobs, RoundsRecord};
+use crate::log::{Jobs, Played, RoundsRecord};
 use crate::plan::{Fleet, Item, JobKind, Round, Rounds, StepId};
-use crate::schedule::view::{Commands, Unsent, View};
+use crate::schedule::view::{Commands, Process, Unsent, View};
 use crate::settings::Settings;
 
 /// Two jobs that go abreast wait for each other's next request for this long.
@@ -78,6 +78,14 @@ impl<'t> Turn<'t> {
 
     pub fn fleet(&self, round: &Round) -> &'t Fleet {
         &self.plan.workload.fleets[self.kind(round).fleet]
+    }
+
+    /// Whether the job that a fault has hit may still write. A worker shows the end of a job only
+    /// by beginning its next one.
+    pub fn is_at_work(&self, &Played { copy, job, .. }: &Played) -> bool {
+        let begins_next = self.next.iter().any(|it| it.unsent.copy == copy && it.begins_job);
+        self.view.processes[copy] == Process::Runs
+            && job.is_none_or(|it| !self.jobs().all[it].is_over && !begins_next)
     }
 
     /// If that time is still to come, the rounds get a turn then.

@@ -22,7 +22,7 @@ use tracing::debug;
 
 use self::prelude::Pace;
 use super::current::Current;
-use super::fault::Faults;
+use super::fault::{Faults, LAST_CALL};
 use super::outage::time_to_settle;
 use super::pace::Rests;
 use super::probe::Probe;
@@ -63,7 +63,7 @@ enum Stage {
 pub struct InRounds<'p> {
     settings: &'p Settings,
     plan: &'p Rounds,
-    record: RoundsRecord,
+    pub record: RoundsRecord,
     state: State,
     pub waits: Waits,
     /// When each process that stands still goes on. It is zero while the process is still held.
@@ -275,6 +275,10 @@ impl State {
         let is_holder_stopped =
             round.hits_waiter.is_some() && !turn.plan.is_control && current.stop_holder(turn);
         let are_faults_over = faults.turn(round, &current.pair, &mut played, turn);
+        debug_assert!(
+            !(has_rival && turn.is_at_work(&played) && holds_rival_back(&played, turn)),
+            "no rival is held back from a fault until the end of the job that it has hit"
+        );
         let is_worker_stopped = is_holder_stopped && !turn.fleet(round).is_service;
         if !are_faults_over || is_worker_stopped {
             return Stage::Fault(current, played, faults);
@@ -382,4 +386,11 @@ impl State {
         // A worker with work left does some within one `rest`. The second is a safety margin.
         turn.is_past(quiet_since + time + 2 * rest)
     }
+}
+
+/// Whether a rival has waited since the fault for longer than it may take to order two requests.
+fn holds_rival_back(played: &Played, turn: &Turn<'_>) -> bool {
+    let longest = turn.plan.longest_stop + LAST_CALL;
+    let mut held = turn.view.unsent.iter().filter(|it| turn.waits.requests.contains(&it.id));
+    held.any(|it| it.copy != played.copy && turn.now > it.since.max(played.began) + longest)
 }
