@@ -10,6 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_core::lean::Order as _;
 use fencepost_product::Need;
+use fencepost_protocols::Ttl;
 
 use crate::log::{Exchange, Job, Log, Played};
 use crate::plan::Rounds;
@@ -61,15 +62,26 @@ fn setbacks<'l>(
     are_independent: bool,
 ) -> Vec<[Issued<'l>; 2]> {
     let mut writers = BTreeMap::<&str, BTreeSet<u64>>::new();
-    for Exchange { request, .. } in jobs.iter().flatten().filter(|it| it.has_written()) {
+    let mut expiries = BTreeMap::<&str, BTreeMap<_, _>>::new();
+    for Exchange { request, sent, .. } in jobs.iter().flatten().filter(|it| it.has_written()) {
         for access in &request.accesses {
-            writers.entry(&access.place).or_default().insert(request.action());
+            let writers = writers.entry(&access.place).or_default();
+            match access.ttl {
+                Some(Ttl::After(ttl)) if !access.is_insert => {
+                    expiries.entry(&access.place).or_default().insert(*sent, *sent + ttl);
+                }
+                _ => _ = writers.insert(request.action()),
+            }
         }
     }
+    let has_expired = |Exchange { request, sent, done, .. }: &Exchange| {
+        let own = request.accesses.iter().filter_map(|it| expiries.get(it.place.as_str()));
+        own.filter_map(|it| it.range(..*sent).next_back()).any(|(_, end)| Some(*end) <= *done)
+    };
     let mut counters = BTreeMap::<_, Vec<Issued<'_>>>::new();
     for issued in jobs.iter().flat_map(|job| issued_to(job, servers)) {
         let Exchange { request, server, .. } = issued.exchange;
-        // With a second write, such as `EXPIRE` or `DECR`, the program sets the counter back itself.
+        // With a second write, such as `DEL` or `DECR`, the program sets the counter back itself.
         if request.accesses.iter().any(|it| writers[it.place.as_str()].len() == 1) {
             let names = Vec::from_iter(request.data().into_iter().map(|it| it.name));
             counters.entry((names, are_independent.then_some(server))).or_default().push(issued);
@@ -82,7 +94,7 @@ fn setbacks<'l>(
         let (rises, others): (Vec<_>, Vec<_>) =
             pairs.partition(|[earlier, later]| earlier.number < later.number);
         if rises.len() >= FEWEST_RISES.max(others.len()) {
-            all.extend(others);
+            all.extend(others.into_iter().filter(|[_, later]| !has_expired(later.exchange)));
         }
     }
     all
