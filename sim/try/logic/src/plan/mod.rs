@@ -48,6 +48,9 @@ pub struct Plan {
     /// Whether the copies run on for `--verify`. Otherwise they end before it, so that they keep no lock of a database.
     #[serde(default)]
     pub keeps_copies: bool,
+    /// Whether the seed draws the moments and lengths of the named faults.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub draws_faults: bool,
     /// No further work begins after this time, so that `--verify` judges the beginning of a run.
     #[serde(skip)]
     pub ends_at: Option<SimTime>,
@@ -123,6 +126,11 @@ impl Plan {
 
     pub fn named(&self) -> &[Named] {
         if let Faults::InHolds(named) = &self.faults { named } else { &[] }
+    }
+
+    /// Whether drawn faults strike while all copies run freely.
+    pub const fn is_free_run(&self) -> bool {
+        self.draws_faults && matches!(self.faults, Faults::InHolds(_))
     }
 
     pub const fn series(&self) -> Option<&Series> {

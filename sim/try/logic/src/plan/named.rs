@@ -6,6 +6,7 @@
 
 use std::time::Duration;
 
+use fencepost_core::random::Random;
 use fencepost_faults::group;
 use fencepost_product::{Act, Need, Row, Target, Then};
 use fencepost_search::Facts;
@@ -27,6 +28,10 @@ const LAG: Duration = Duration::from_secs(2);
 
 /// The fault `restart` stands for a supervisor that starts the server again at once.
 const SERVER_RESTARTS_AFTER: Duration = Duration::from_millis(500);
+
+/// A drawn restart takes from 0.1 to 3.2 s, which is within the sizes of the search.
+const SHORTEST_RESTART_MS: u64 = 100;
+const RESTART_DOUBLINGS: u64 = 5;
 
 /// A late write follows each look at the lock, for this many looks before the end of a hold.
 pub const MOST_LOOKS: u32 = 3;
@@ -163,6 +168,22 @@ impl Named {
             trigger: Some(trigger),
             stays: matches!(self, Self::Failover | Self::MasterDies),
             ..Attempt::new(&row, size, moment)
+        }
+    }
+
+    /// Gives an attempt of this fault a drawn length. `hold` is the usual length of a hold.
+    pub fn draw_length(self, attempt: &mut Attempt, hold: Duration, random: &mut Random) {
+        match self {
+            Self::Restart => {
+                // Each doubling is as likely, since only a short outage fits into a short job.
+                let least = SHORTEST_RESTART_MS << random.below(RESTART_DOUBLINGS);
+                attempt.size = Some(Duration::from_millis(random.range(least..=2 * least)));
+            }
+            Self::Pause | Self::LateWrite | Self::Partition | Self::Delay => {
+                // The end of the rival's work also ends the fault, and comes first in half of the draws.
+                attempt.until = Until::RivalHolds(random.duration(Duration::ZERO..=2 * hold));
+            }
+            _ => {}
         }
     }
 }

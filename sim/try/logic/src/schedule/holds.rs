@@ -13,6 +13,7 @@ use std::collections::VecDeque;
 use std::time::Duration;
 
 use fencepost_core::lean::{Order as _, VecMap};
+use fencepost_core::random::Random;
 use fencepost_world::SimTime;
 
 use super::view::Activity;
@@ -79,6 +80,8 @@ pub struct Holds {
     skips: u64,
     /// A moment comes later by this percentage of its possible range.
     shift: u32,
+    /// Whether each fault has a shift of its own, whose range is the whole hold.
+    is_drawn: bool,
     /// The shortest time between a read and its order.
     work: Option<Duration>,
     holds: VecMap<usize, Hold>,
@@ -109,11 +112,20 @@ impl Holds {
         Self { shift: if time == Time::Virtual { self.shift } else { 0 }, ..self }
     }
 
+    /// Draws the point of a hold at which the next fault begins, after `skips` other holds.
+    pub fn draw_moment(&mut self, skips: u64, random: &mut Random) {
+        self.is_drawn = true;
+        self.skips = skips;
+        // The lower of two draws favours an early fault, which leaves a rival more time.
+        self.shift = random.below(100).min(random.below(100)) as u32;
+    }
+
     /// Returns how long after a read a fault begins, if not at once.
     /// A later pause finds less of the lease left, and can follow a check of the lock.
     /// Other faults need all the time up to the order to do harm.
     fn after_read(&self, due: Named) -> Option<Duration> {
-        let work = self.work.filter(|_| matches!(due, Named::Pause | Named::Crash))?;
+        let work =
+            self.work.filter(|_| self.is_drawn || matches!(due, Named::Pause | Named::Crash))?;
         // The two ticks are a safety margin, so that the fault begins before the order.
         let after = work.saturating_sub(2 * TICK) * self.shift / 100;
         (after >= TICK).then_some(after)
@@ -121,7 +133,7 @@ impl Holds {
 
     /// Whether a fault has a round at each of the points.
     const fn tries_points(&self, fault: Named) -> bool {
-        self.has_database && !self.uses_shop && fault.interrupts_work()
+        self.has_database && !self.uses_shop && !self.is_drawn && fault.interrupts_work()
     }
 
     /// Returns the number of looks that a fault follows. The last one can be part of the release.
@@ -248,6 +260,7 @@ impl Holds {
             return None;
         }
         match (due, self.usual_length()) {
+            (_, Some(length)) if self.is_drawn => Some(length * self.shift / 100),
             (_, Some(length)) if self.tries_points(due) => {
                 (self.samples.len() >= FEWEST_SAMPLES).then(|| self.point_in(length, due))
             }

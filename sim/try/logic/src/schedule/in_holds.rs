@@ -7,6 +7,7 @@
 
 use std::collections::VecDeque;
 
+use fencepost_core::random::Random;
 use fencepost_product::Need;
 use fencepost_search::ELECTION;
 use fencepost_search::table::SERVER_DOWN;
@@ -35,11 +36,15 @@ pub struct InHolds {
     /// No grant shows when another shard has its new master.
     /// A fault before that could take the majority that elects it.
     spares_servers_until: SimTime,
+    /// It draws the moments and lengths of a free run.
+    random: Option<Box<Random>>,
 }
 
 impl InHolds {
-    pub fn new(named: &[Named], holds: Holds) -> Self {
+    pub fn new(named: &[Named], mut holds: Holds, mut random: Option<Box<Random>>) -> Self {
+        random.iter_mut().for_each(|it| holds.draw_moment(0, it));
         Self {
+            random,
             left: named.iter().copied().enumerate().collect(),
             holds,
             clock_rounds: 0,
@@ -106,6 +111,9 @@ impl InHolds {
             attempt.until = Until::RivalHolds(time);
         }
         let usual_hold = self.holds.usual_length();
+        if let Some(random) = &mut self.random {
+            named.draw_length(&mut attempt, usual_hold.unwrap_or_default(), random);
+        }
         Some((
             AttemptRecord { usual_hold, ..AttemptRecord::new(attempt, entry, step, view.now) },
             baseline,
@@ -154,6 +162,8 @@ impl InHolds {
     /// An attempt is over.
     /// Its fault comes again if it has a further round, or if it has come at the wrong moment.
     pub fn close(&mut self, record: &mut AttemptRecord, named: Named) {
+        // One hold without a fault serves as a sample.
+        self.random.iter_mut().for_each(|it| self.holds.draw_moment(1, it));
         let trigger = record.attempt.trigger.unwrap_or(Trigger::Time);
         // A copy that uses the shop may not have read the stock when the time came.
         let is_at_wrong_moment =

@@ -50,7 +50,7 @@ pub struct LateMessages<'p> {
     sizes: VecMap<u64, u64>,
     /// The id of the last request that it has seen.
     seen: u64,
-    made: Vec<LateMessage>,
+    pub made: Vec<LateMessage>,
     /// When all late messages have arrived.
     pub over: SimTime,
 }

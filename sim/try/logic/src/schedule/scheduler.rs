@@ -9,6 +9,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use fencepost_core::random::Random;
 use fencepost_search::words::millis;
 use fencepost_world::SimTime;
 use fencepost_world::words::count;
@@ -95,7 +96,8 @@ impl<'p> Scheduler<'p> {
             Faults::None | Faults::InRounds(_) if time == Time::Virtual => Source::None,
             _ => {
                 let holds = Holds::new(plan.seed, settings.has_verify).in_time(time);
-                Source::InHolds(InHolds::new(plan.named(), holds))
+                let random = plan.is_free_run().then(|| Box::new(Random::new(plan.seed, 0)));
+                Source::InHolds(InHolds::new(plan.named(), holds, random))
             }
         };
         Self {
@@ -307,14 +309,24 @@ impl<'p> Scheduler<'p> {
         let all = || self.made.iter().chain(self.current());
         let is_deposed =
             all().any(|it| view.steps[it.step].copy == copy && it.handover.granted.is_some());
-        // Each attempt allows one restart.
-        let is_due = is_deposed && self.comebacks < all().count();
+        // Each attempt allows one restart. A free run allows one for each copy, since it follows a
+        // search in which any copy could end with an error.
+        let each = if self.plan.is_free_run() { view.processes.len() } else { is_deposed.into() };
+        let is_due = self.comebacks < each * all().count();
         self.comebacks += usize::from(is_due);
         is_due.then_some(view.now + COPY_RESTARTS_AFTER)
     }
 
-    /// Returns what the run waits for.
+    /// Returns how far a run of a search is, or what another run waits for.
     pub fn status(&self, grants: u64, lease: Option<Duration>) -> String {
+        if self.plan.needs_virtual_time() {
+            let made = match (&self.rounds, &self.source) {
+                (Some(rounds), _) => rounds.record.played.len(),
+                (_, Source::Late(late)) => late.made.len(),
+                _ => self.made.len(),
+            };
+            return format!("{} in this run", count(made as u64, "fault", "faults"));
+        }
         let next = match &self.source {
             Source::InHolds(it) => it.left().next(),
             _ => None,

@@ -35,6 +35,8 @@ pub struct Answer {
     pub extent: Option<String>,
     /// What that search could not cover, and why.
     pub gap: Option<&'static str>,
+    /// Whether the servers lost a held lock, and no rival got it in time. A warning says more.
+    pub has_lost_lock: bool,
 }
 
 impl Answer {
@@ -69,6 +71,7 @@ impl Answer {
             groups: Vec::new(),
             extent: None,
             gap: None,
+            has_lost_lock: false,
             run,
         }
     }

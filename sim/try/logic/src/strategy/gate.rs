@@ -1,11 +1,16 @@
-//! Divides the faults of a search between the rounds and the attempts that follow the holds of one
-//! lock.
+//! Says which scheduler makes which fault for which kind of program, and plays the rounds.
 //!
-//! Rounds make the faults of a copy and the outages of the lock's servers, if the traffic shows the
-//! data. The attempts make all faults of a program that sells at the shop or keeps its data in files.
+//! | [`Fault`] \ [`Program`] | `Opaque` | `OpaqueItems`    | `Jobs`   | `OneLock` | `RenewedLock` |
+//! |-------------------------|----------|------------------|----------|-----------|---------------|
+//! | `OfCopy`                | attempts | attempts, probes | rounds   | rounds    | rounds        |
+//! | `AtTimers`              | attempts | attempts         | rounds   | both      | both          |
+//! | `NamedOutage`           | attempts | attempts         | rounds   | rounds    | both          |
+//! | `Outage`                | attempts | attempts         | both     | both      | both          |
+//! | `Other`                 | attempts | attempts         | attempts | attempts  | attempts      |
 //!
-//! For example, a service locks in Redis and keeps its stock in PostgreSQL.
-//! Rounds pause its copies and restart Redis. Under `--assume`, attempts also restart PostgreSQL.
+//! Only rounds make `sigterm` and `no-answer`. For each kind of program, late messages follow a
+//! plain `try` and `--assume`, and free runs follow a pass of `--faults`.
+//!
 //! No round is played if the first run loses data, gets stuck or has a doubt.
 
 use std::sync::Arc;
@@ -20,7 +25,85 @@ use super::results::{CaseResults, FaultResult};
 use super::rounds::{Player, Survey, Wanted};
 use super::runner::{Judged, RunError, Runner, run_unless_stopped};
 use crate::checkers::Doubt;
+use crate::log::Log;
 use crate::plan::{Faults, Named, Plan, is_outage};
+
+/// What the run without faults shows of a program.
+#[derive(Clone, Copy)]
+enum Program {
+    /// Rounds cannot follow all its work: it sells at the shop, or keeps its data in files.
+    Opaque,
+    /// The same, with a lock for each item or none that fencepost sees.
+    OpaqueItems,
+    /// The traffic shows its jobs and their data.
+    Jobs,
+    /// It also shows the holds of exactly one lock.
+    OneLock,
+    /// The holder renews that lock. Only attempts aim at a renewal.
+    RenewedLock,
+}
+
+#[derive(Clone, Copy)]
+enum Fault {
+    /// It hits one job, as a pause, a crash or a reset does.
+    OfCopy,
+    /// A long cut or a large clock step. It does its harm at the timers of a lease.
+    AtTimers,
+    /// An outage of `--faults` that rounds meet at each of its stages.
+    NamedOutage,
+    /// Any other outage that rounds can make. Attempts add real servers and long pauses.
+    Outage,
+    /// Rounds cannot make it, such as the outage of a cluster.
+    Other,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum MadeBy {
+    Attempts,
+    /// See [`probe_cases`].
+    AttemptsAndProbes,
+    Rounds,
+    Both,
+}
+
+/// The table at the top of this file.
+const fn made_by(fault: Fault, program: Program) -> MadeBy {
+    use MadeBy::{Attempts, AttemptsAndProbes, Both, Rounds};
+    let row = match fault {
+        Fault::OfCopy => [Attempts, AttemptsAndProbes, Rounds, Rounds, Rounds],
+        Fault::AtTimers => [Attempts, Attempts, Rounds, Both, Both],
+        Fault::NamedOutage => [Attempts, Attempts, Rounds, Rounds, Both],
+        Fault::Outage => [Attempts, Attempts, Both, Both, Both],
+        Fault::Other => [Attempts; 5],
+    };
+    row[program as usize]
+}
+
+impl Program {
+    fn of(log: &Log, player: &Player<'_>) -> Self {
+        let infers_jobs = log.plan.reading.infers_jobs;
+        match player.sees_all {
+            false if infers_jobs || log.lacks_holds() => Self::OpaqueItems,
+            false => Self::Opaque,
+            true if infers_jobs || !log.has_grants() || log.lock.keys.len() > 1 => Self::Jobs,
+            true if log.lock.facts.has(Need::Renewal) => Self::RenewedLock,
+            true => Self::OneLock,
+        }
+    }
+}
+
+impl Fault {
+    fn of(row: &Row, limits: &Limits, cases: &[&str], player: &Player<'_>) -> Self {
+        let depends_on_timers = [CUT.name, SERVER_AHEAD.name].contains(&row.name);
+        match (Wanted::can_have(row), is_outage(row)) {
+            (true, _) if depends_on_timers && is_long(row, limits) => Self::AtTimers,
+            (true, _) => Self::OfCopy,
+            (_, true) if player.follows_outages() && !cases.is_empty() => Self::NamedOutage,
+            (_, true) if player.can_make_outages => Self::Outage,
+            _ => Self::Other,
+        }
+    }
+}
 
 /// What the rounds have found, and what they leave to the attempts.
 pub struct AfterRounds {
@@ -37,7 +120,39 @@ pub struct AfterRounds {
     pub needs_races: bool,
     /// For how long a job has waited in an outage at most, if the rounds had one.
     pub wait_in_outage: Option<Duration>,
+    /// See [`Player::lost_lock`].
+    pub lost_lock: Option<String>,
     pub warnings: Vec<String>,
+}
+
+impl AfterRounds {
+    /// Notes the results of rounds that see all the work. `due` are the rows that the table gives
+    /// to the attempts. A loss of data makes some of them needless.
+    fn complete(&mut self, player: &Player<'_>, rows: &[Row], mut due: Vec<Row>, limits: &Limits) {
+        let outages = || player.results().filter(|it| is_outage(&it.attempt.row));
+        self.is_complete = true;
+        self.wait_in_outage = outages().next().map(|_| longest_stop(limits));
+        self.lost_lock = player.lost_lock();
+        self.warnings = player.warnings();
+        self.obstacle = player.obstacle();
+        if player.results().any(|it| it.has_lost_data() && it.group() == Group::Everyday) {
+            self.left = None;
+            return;
+        }
+        if outages().any(FaultResult::has_lost_data) {
+            due.retain(|it| !is_outage(it));
+        }
+        let mut left = limits.clone();
+        left.never.extend(rows.iter().filter(|it| !due.contains(it)).map(|it| it.name));
+        self.left = (!due.is_empty()).then_some(left);
+        self.needs_races = player.has_hidden_work() && rows.contains(&table::LATE_WRITE);
+    }
+
+    /// Whether attempts follow a first run that has left the holds and their doubts to the rounds.
+    fn needs_holds(&self, first: &Log) -> bool {
+        let has_attempts = self.left.is_some() || self.needs_races;
+        first.is_of_rounds() && (!self.is_complete || first.lacks_holds() && has_attempts)
+    }
 }
 
 /// Plays the rounds, and repeats the run without faults if the attempts need its holds.
@@ -51,7 +166,6 @@ pub fn play_rounds(
 ) -> Result<AfterRounds, RunError> {
     let log = &first.log;
     let rows = [limits.rows(&log.lock.facts), outages_by_name(cases, &log.lock.facts)].concat();
-    let longest_stop = longest_stop(limits);
     let by_name = Wanted {
         rows: table::ONLY_BY_NAME
             .into_iter()
@@ -69,44 +183,33 @@ pub fn play_rounds(
         left: Some(limits.clone()),
         needs_races: false,
         wait_in_outage: None,
+        lost_lock: None,
         warnings: Vec::new(),
     };
-    let has_faults = rows.iter().any(|it| Wanted::can_have(it) || is_outage(it))
-        || !Wanted::of_named(named).rows.is_empty();
-    let may_show_jobs = || log.shows_data() || log.plan.reading.infers_jobs;
-    let is_wanted = has_faults && may_show_jobs() || !by_name.rows.is_empty();
-    let (has_failed, level) = first.findings.rank();
-    // Copies that overlap by themselves mostly lose data too, once a round brings them together.
-    let may_get_worse = !has_failed || level < Level::GetsStuck;
-    let needs_survey = is_wanted && may_get_worse && first.findings.doubts.is_empty();
-    let survey = match needs_survey {
-        true => Player::survey(runner, &log.plan, Some(log), longest_stop)?,
+    // Copies that only overlap by themselves mostly lose data too, once a round brings them together.
+    if first.findings.rank() >= (true, Level::GetsStuck) || !first.findings.doubts.is_empty() {
+        return Ok(after);
+    }
+    let survey = match may_have_rounds(log, &rows, named) || !by_name.rows.is_empty() {
+        true => Player::survey(runner, &log.plan, Some(log), longest_stop(limits))?,
         false => Survey::NoJobs,
     };
     match survey {
         Survey::NoJobs => {}
         Survey::Failed(run) => after.first = Arc::new(*run),
         Survey::Ready(mut player) => {
+            let program = Program::of(log, &player);
+            let rows_of = |wanted: &[MadeBy]| {
+                let maker = |row: &Row| made_by(Fault::of(row, limits, cases, &player), program);
+                Vec::from_iter(rows.iter().copied().filter(|it| wanted.contains(&maker(it))))
+            };
+            let of_probes = rows_of(&[MadeBy::AttemptsAndProbes]);
+            let of_rounds = rows_of(&[MadeBy::Rounds, MadeBy::Both]);
+            let of_attempts = rows_of(&[MadeBy::Attempts, MadeBy::Both]);
+            probe_cases(&mut player, &of_probes, limits)?;
             if player.sees_all {
-                play_groups(&mut player, &rows, limits, named)?;
-                let has_everyday_loss =
-                    player.results().any(|it| it.has_lost_data() && it.group() == Group::Everyday);
-                let outages = || player.results().filter(|it| is_outage(&it.attempt.row));
-                after.wait_in_outage = outages().next().map(|_| longest_stop);
-                after.warnings = player.warnings();
-                // Only attempts aim at a renewal. `--assume` also needs them for real servers and long pauses.
-                let has_renewals = has_holds(first) && log.lock.facts.has(Need::Renewal);
-                let are_outages_done = outages().any(FaultResult::has_lost_data)
-                    || player.follows_outages() && !cases.is_empty() && !has_renewals;
-                after.left =
-                    left(&rows, limits, first, are_outages_done).filter(|_| !has_everyday_loss);
-                after.needs_races = player.has_hidden_work()
-                    && !has_everyday_loss
-                    && rows.contains(&table::LATE_WRITE);
-                after.is_complete = true;
-                after.obstacle = player.obstacle();
-            } else if log.plan.reading.infers_jobs || log.lacks_holds() {
-                probe_cases(&mut player, &rows, limits)?;
+                play_groups(&mut player, &of_rounds, limits, named)?;
+                after.complete(&player, &rows, of_attempts, limits);
             }
             if !player.results().any(FaultResult::has_lost_data) {
                 player.play(&by_name)?;
@@ -115,16 +218,19 @@ pub fn play_rounds(
             after.runs = player.runs;
         }
     }
-    // The first run has left the holds and their doubts to the rounds.
-    let has_attempts = after.left.is_some() || after.needs_races;
-    let needs_holds = !after.is_complete || log.lacks_holds() && has_attempts;
-    let goes_on = !after.first.findings.has_failed && first.findings.doubts.is_empty();
-    if log.is_of_rounds() && needs_holds && goes_on {
+    if after.needs_holds(log) && !after.first.findings.has_failed {
         let plan = Plan { is_for_rounds: false, ..log.plan.with(Faults::None) };
         after.first = run_unless_stopped(runner, &plan)?.map_or(after.first, Arc::new);
         after.runs += 1;
     }
     Ok(after)
+}
+
+/// Whether a survey of the jobs is worth its run.
+fn may_have_rounds(first: &Log, rows: &[Row], named: &[Named]) -> bool {
+    let has_faults = rows.iter().any(|it| Wanted::can_have(it) || is_outage(it))
+        || !Wanted::of_named(named).rows.is_empty();
+    has_faults && (first.shows_data() || first.plan.reading.infers_jobs)
 }
 
 /// Returns for how long a job may wait at its step.
@@ -160,13 +266,9 @@ fn play_groups(
         sum: Default::default(),
         ..Wanted::within(own(&|it| it.group == Group::Outages), limits, None)
     })?;
-    if player.can_make_outages {
-        // The job waits in each of these rounds.
-        let outages =
-            rows.iter().filter(|it| is_outage(it) && !it.then.contains(&Then::ClientPauses));
-        player
-            .play(&Wanted { rows: outages.map(|it| (*it, None)).collect(), ..Wanted::default() })?;
-    }
+    // The job waits in each of these rounds.
+    let outages = rows.iter().filter(|it| is_outage(it) && !it.then.contains(&Then::ClientPauses));
+    player.play(&Wanted { rows: outages.map(|it| (*it, None)).collect(), ..Wanted::default() })?;
     if !named.is_empty() && player.results().any(FaultResult::has_lost_data) {
         return Ok(());
     }
@@ -193,24 +295,4 @@ pub fn probe_cases(player: &mut Player<'_>, rows: &[Row], limits: &Limits) -> Re
         .iter_mut()
         .for_each(|case| case.results.retain(|it| it.level() >= Level::GetsStuck));
     Ok(())
-}
-
-/// Returns the limits without the faults that need no attempts. `None` if no fault does.
-/// A long cut and a large clock step do their harm at the timers of a lease.
-/// Only the holds show these.
-fn left(rows: &[Row], limits: &Limits, first: &Judged, are_outages_done: bool) -> Option<Limits> {
-    let needs_holds = |row: &Row| {
-        let depends_on_timers =
-            [CUT.name, SERVER_AHEAD.name].contains(&row.name) && is_long(row, limits);
-        let is_played = Wanted::can_have(row) || is_outage(row) && are_outages_done;
-        !is_played || has_holds(first) && depends_on_timers
-    };
-    let mut left = limits.clone();
-    left.never.extend(rows.iter().filter(|it| !needs_holds(it)).map(|it| it.name));
-    rows.iter().any(needs_holds).then_some(left)
-}
-
-/// Whether a run shows the holds of exactly one lock.
-const fn has_holds(Judged { log, .. }: &Judged) -> bool {
-    log.has_grants() && !log.plan.reading.infers_jobs && log.lock.keys.len() <= 1
 }

@@ -29,6 +29,10 @@ use crate::time::size_in_words;
 /// The number of runs with delays of everyday size. Longer limits add one.
 pub const RUNS: u64 = 2;
 
+/// A race of two threads needs the same copy's next request during a delay, which is rarer than a
+/// rival. So a service with threads gets so many times the runs.
+const THREADS_FACTOR: u64 = 3;
+
 /// A sequence that has come so often is seldom late any more. A new run then finds more.
 const COMMON: u64 = 24;
 
@@ -91,7 +95,7 @@ impl LateResults {
         })
     }
 
-    /// Draws up to `runs` plans within these bounds. `calm` is the run without faults.
+    /// Draws `runs` plans within these bounds, or more for threads. `calm` is the run without faults.
     pub fn search(
         &mut self,
         runner: &dyn Runner,
@@ -100,8 +104,9 @@ impl LateResults {
         runs: u64,
     ) -> Result<(), RunError> {
         let mut enough = Some(enough_of(calm)).filter(|it| !it.is_empty());
-        for number in 1..=runs {
-            if self.failure.is_some() {
+        for number in 1.. {
+            let runs = if self.has_threads { THREADS_FACTOR * runs } else { runs };
+            if self.failure.is_some() || number > runs {
                 break;
             }
             runner.tell(&format!("run {number} of {runs} with late messages"));

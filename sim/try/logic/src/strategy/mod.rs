@@ -9,7 +9,7 @@
 //! seeds      `--seeds`                               replay    `--plan`
 //! answer     the run that a report shows             shrink    makes its plan smaller
 //! confirm    the two requests that have lost data    ahead     tasks on spare cores
-//! gate       which faults are made in rounds         rounds/   two jobs that meet, and a probe
+//! gate       which scheduler makes which fault       rounds/   two jobs that meet, and a probe
 //! search     each row of the table within limits     summary   what its results add up to
 //! sweep      the rows of one margin or case          progress  counts the planned faults
 //! margin     the sizes of one fault                  timers    a pass on a real server
@@ -17,6 +17,7 @@
 //! sizes, cases, races, near_misses   list attempts   relevance which moments a fault meets
 //! measure    the baseline                            moments   its moments
 //! late       single late messages, under the load's own concurrency
+//! free_runs  the named faults once more, while no copy is held back
 //! reading    how to find the holds of a program that prints no lines
 //! ```
 
@@ -24,6 +25,7 @@ mod ahead;
 mod answer;
 mod cases;
 mod confirm;
+mod free_runs;
 mod gate;
 mod late;
 mod margin;

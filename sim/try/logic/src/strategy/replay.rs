@@ -12,6 +12,7 @@ use fencepost_search::{Limits, Phase};
 use fencepost_world::words::count;
 
 use super::answer::Answer;
+use super::free_runs::with_holds;
 use super::late::{LateResults, RUNS};
 use super::progress::Progress;
 use super::relevance::moments_of;
@@ -59,6 +60,10 @@ pub fn measure_and_replay(
 ) -> Result<Answer, RunError> {
     if matches!(plan.faults, Faults::None | Faults::LateMessages(_)) || needs_rounds(plan) {
         return replay(runner, plan);
+    }
+    if plan.is_free_run() {
+        let calm = runner.run(&first_plan(&plan.with(Faults::None)))?;
+        return replay(runner, &with_holds(plan, &calm, runner.settings()));
     }
     let first = runner::run(runner, &Plan { stock: how.stock, ..plan.with(Faults::None) })?;
     // The named faults of a search also follow a first run with a lesser failure.

@@ -27,6 +27,7 @@ pub struct Seed {
     /// Whether the run had virtual or real time, and why.
     pub time: (Time, Option<String>),
     pub length: Duration,
+    pub faults: u64,
 }
 
 impl Seed {
@@ -40,6 +41,7 @@ impl Seed {
             warnings: findings.warnings.clone(),
             time: (log.span.time, log.host.time_reason.clone()),
             length: log.length(),
+            faults: findings.evidence.faults,
         })
     }
 }

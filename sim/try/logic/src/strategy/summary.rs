@@ -96,14 +96,16 @@ fn general_doubts(search: &Search<'_>) -> Vec<Doubt> {
     } else {
         format!(" It has not finished: {}.", search.left.join(", "))
     };
-    let stopped = search
-        .runner
-        .is_stopped()
-        .then(|| doubt(format!("The search was broken off.{left}"), "Give it more time."));
+    let stopped = search.runner.is_stopped().then(|| broken_off(&left));
     [stopped, search.obstacle.clone(), untried, close_limits(search)]
         .into_iter()
         .flatten()
         .collect()
+}
+
+/// `left` may say what the search has not finished.
+pub fn broken_off(left: &str) -> Doubt {
+    doubt(format!("The search was broken off.{left}"), "Give it more time.")
 }
 
 /// Whether two holders lose data can depend on a millisecond.

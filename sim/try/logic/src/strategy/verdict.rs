@@ -16,6 +16,7 @@ use fencepost_search::{Facts, Limits, Sum};
 use fencepost_world::judge::Level;
 
 use super::answer::Answer;
+use super::free_runs::confirm_pass;
 use super::gate::{longest_stop, outages_by_name, play_rounds};
 use super::results::{CaseResults, FaultResult, worst};
 use super::rounds::Wanted;
@@ -163,8 +164,8 @@ pub fn verdict(
         }
         false => !after.is_complete,
     };
-    let then = &then.with(Faults::InHolds(named.iter().copied().filter(is_left).collect()));
-    let mut answer = conclude(&search, first, scope, then)?;
+    let left = &then.with(Faults::InHolds(named.iter().copied().filter(is_left).collect()));
+    let mut answer = conclude(&search, first, scope, left)?;
     let outages = search.within().filter(|it| !cases.is_empty() && it.attempt.hits_servers());
     let waited = outages.map(|it| it.attempt.slow.pause).filter(|it| !it.is_zero()).max();
     if let Some((extent, wait)) = answer.extent.as_mut().zip(after.wait_in_outage.or(waited)) {
@@ -173,7 +174,14 @@ pub fn verdict(
             size_in_words(wait)
         );
     }
-    answer.warnings.extend(after.warnings.into_iter().filter(|_| !answer.run.findings.has_failed));
+    if answer.run.findings.has_failed {
+        return Ok(answer);
+    }
+    answer.has_lost_lock = after.lost_lock.is_some();
+    answer.warnings.extend(after.lost_lock.into_iter().chain(after.warnings));
+    if matches!(scope, Scope::Cases(_)) && !named.is_empty() && answer.doubts.is_empty() {
+        return confirm_pass(runner, calm, then, answer);
+    }
     Ok(answer)
 }
 

@@ -58,7 +58,7 @@ impl Toy {
         Scripted::new(move |settings, plan| self.run(settings, plan))
     }
 
-    fn run(self, settings: &Settings, plan: &Plan) -> Log {
+    pub fn run(self, settings: &Settings, plan: &Plan) -> Log {
         let (stage, names) = (Stage::new(settings, plan), &settings.copies[..]);
         let (next, tokens) = (vec![Next::Begin("SET"); names.len()], vec![0; names.len()]);
         let mut it = Program { toy: self, stage, names, next, tokens, fence: 0, lock: None };

@@ -51,6 +51,8 @@ pub struct Trials {
     /// The result of `--verify` without any work of the copies, once a run has needed it.
     pub(super) untouched: OnceCell<Option<Verification>>,
     pub(super) last_run_took: Cell<Option<Duration>>,
+    /// The last line of progress from a strategy.
+    pub(super) told: RefCell<String>,
 }
 
 impl Trials {
@@ -106,6 +108,7 @@ impl Trials {
             needs_real_time: OnceCell::new(),
             untouched: OnceCell::new(),
             last_run_took: Cell::new(None),
+            told: RefCell::default(),
         })
     }
 

@@ -189,11 +189,11 @@ impl Runner for Workers<'_> {
 
     fn run(&self, plan: &Plan) -> Result<Log, RunError> {
         // The strategy says more about a series, or about many seeds, than one run can.
-        let is_quiet = plan.needs_virtual_time() || plan.seed != self.trials.program.settings.seed;
-        let on_progress = |status: &str| {
-            if !is_quiet {
-                self.tell(status);
-            }
+        let told = self.trials.told.borrow().clone();
+        let on_progress = |status: &str| match plan.needs_virtual_time() {
+            true if !told.is_empty() => (self.on_progress)(&format!("{told}; {status}")),
+            false if plan.seed == self.trials.program.settings.seed => (self.on_progress)(status),
+            _ => {}
         };
         let began = unix_time();
         let log = self.trials.carry_out(plan, self.stop, &on_progress, self.on_failure)?;
@@ -210,10 +210,12 @@ impl Runner for Workers<'_> {
     }
 
     fn tell(&self, status: &str) {
+        self.trials.told.replace(status.to_owned());
         (self.on_progress)(status);
     }
 
     fn announce(&self, failure: &str) {
+        self.trials.told.replace(readable(failure));
         (self.on_failure)(&readable(failure));
     }
 

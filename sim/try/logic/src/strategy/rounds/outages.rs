@@ -7,6 +7,7 @@
 
 use std::time::Duration;
 
+use fencepost_core::note::Note;
 use fencepost_product::{Act, Need, Row, Sizes, Target};
 use fencepost_search::table::EVERYDAY;
 use fencepost_search::{Phase, is_cut};
@@ -126,11 +127,37 @@ pub fn time_to_rival(played: &Played, log: &Log, rounds: &Rounds) -> Option<Dura
     let may_have_expired = log.lock.facts.leader_event.is_some()
         || workload.shortest_ttl.is_some_and(|it| granted + it <= entry);
     let is_before_end = Some(entry) < played.outage_ended;
+    // Only the servers show a loss if no rival asks within the lease.
+    let is_forgotten = || {
+        let facts = &log.lock.facts;
+        let needed = if facts.has(Need::IndependentServers) { facts.majority() } else { 1 };
+        own(Role::Take).filter(has_effect).filter(|it| has_key_vanished(it, log)).count() >= needed
+    };
     let is_lost = match round.row.act {
         Act::Lag => true,
         Act::CutWithClient if log.lock.facts.has(Need::Replicas) => is_before_end,
         Act::CutWithClient => is_before_end && !is_released,
+        _ if round.is_quick_restart(rounds.longest_stop) && is_forgotten() => true,
         _ => !is_released && !may_have_expired,
     };
     is_lost.then(|| entry.saturating_since(played.began))
+}
+
+/// Whether Redis has given the key of this grant to another owner, although it neither expired nor
+/// was deleted.
+fn has_key_vanished(grant: &Exchange, log: &Log) -> bool {
+    let Some(lock) = grant.request.accesses.iter().find(|it| it.is_insert) else { return false };
+    let history = &log.run.history;
+    let is_lock = |key: &[u8]| key == lock.place.as_bytes();
+    let later = history.notes().skip_while(|(_, it, _)| it.at < grant.sent);
+    let of_server = later.filter(|(_, it, _)| history.name(it.node) == grant.server);
+    let mut owners = of_server.filter_map(|(.., note)| match note {
+        Note::KeySet { key, value, .. } if is_lock(key.as_bytes()) => Some(Some(value)),
+        Note::KeyDeleted { key } | Note::KeyExpired { key } if is_lock(key.as_bytes()) => {
+            Some(None)
+        }
+        _ => None,
+    });
+    let own = owners.find_map(|it| it);
+    owners.find(|it| *it != own).flatten().is_some()
 }

@@ -195,19 +195,15 @@ impl<'r> Player<'r> {
     }
 
     pub fn warnings(&self) -> Vec<String> {
-        [self.near_miss(), self.unrivalled.clone()]
-            .into_iter()
-            .chain(self.warnings.clone())
-            .flatten()
-            .collect()
+        self.unrivalled.iter().chain(self.warnings.iter().flatten()).cloned().collect()
     }
 
-    /// Says from what length of work an outage does harm, if only short work has kept the jobs apart.
-    fn near_miss(&self) -> Option<String> {
+    /// Says which outage has cost a job its lock, if only their timing has kept two jobs apart.
+    pub fn lost_lock(&self) -> Option<String> {
         let (time, outage) = self.nearest_rival.filter(|(time, _)| !time.is_zero())?;
         Some(format!(
-            "The lock was lost through {outage}, but the job was over before a rival got it. \
-             From {} of work under the lock, two jobs would overlap, and lose data unless the store checks a token.",
+            "The servers lost a held lock through {outage}. The quickest rival got it {} later, when the job was over. \
+             With longer work or a quicker rival, two jobs would overlap, and lose data unless the store checks a token.",
             size_in_words(time)
         ))
     }

@@ -1,5 +1,6 @@
 //! The answers for the toy program. Its lease is 2 s, its work 0.3 s, and a rival asks every 0.2 s.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use fencepost_product::Group;
@@ -8,7 +9,7 @@ use fencepost_search::table::ROWS;
 use fencepost_world::judge::Level::{self, Holds, LosesData, NotJudged, Overlaps};
 use fencepost_world::judge::ViolationKind::{StaleWrite, TwoHolders};
 
-use crate::log::End;
+use crate::log::{End, Log, Verification};
 use crate::plan::{Attempt, Baseline, Faults, Moment, Named, Plan, Until, Writes};
 use crate::strategy::{Answer, Judged, Margins, Scope, margins, replay, run, seeds, verdict};
 use crate::testing::{
@@ -42,6 +43,24 @@ fn everyday() -> Limits {
 fn of_cases(runner: &Scripted, cases: &[&'static str]) -> Answer {
     let scope = Scope::Cases(cases.to_vec());
     verdict(runner, &first(runner), (&scope, Limits::default()), &Plan::default()).unwrap()
+}
+
+/// Returns the answer of `--faults restart`, and the free runs among its plans.
+fn of_restarts(runner: &Scripted) -> (Answer, Vec<Plan>) {
+    let (scope, then) = (Scope::Cases(Vec::new()), named(&[Named::Restart]));
+    let answer = verdict(runner, &first(runner), (&scope, everyday()), &then).unwrap();
+    (answer, runner.plans.borrow().iter().filter(|it| it.is_free_run()).cloned().collect())
+}
+
+/// The fenced toy, whose `--verify` fails where `is_lost` says so.
+fn with_loss(is_lost: fn(&Log) -> bool) -> Scripted {
+    let runner = Scripted::new(move |settings, plan| {
+        with(FENCED.run(settings, plan), |log| {
+            let failed = Verification { passed: false, ended: String::new(), output: Vec::new() };
+            log.verification = is_lost(log).then_some(failed);
+        })
+    });
+    with(runner, |it| it.settings.accept = vec![TwoHolders, StaleWrite])
 }
 
 fn margins_of(runner: &Scripted, only: &str) -> Margins {
@@ -388,4 +407,24 @@ fn a_pass_after_a_single_try_names_a_stronger_command() {
     once.findings = crate::checkers::check(&settings, &once.log);
     let warnings = Answer::of_single_try(Arc::new(once), &settings).warnings;
     assert!(warnings.iter().any(|it| it.contains("only once. `--margins`")), "{warnings:?}");
+}
+
+#[test]
+fn a_pass_of_named_faults_has_survived_free_runs_with_drawn_lengths() {
+    let runner = with_loss(|_| false);
+    let (answer, free) = of_restarts(&runner);
+    assert_eq!((answer.run.findings.has_failed, answer.doubts), (false, Vec::new()));
+    let made = free.iter().flat_map(|it| run(&runner, it).unwrap().log.made);
+    let sizes = BTreeSet::from_iter(made.map(|it| it.size)).len();
+    let extent = answer.extent.unwrap();
+    assert!(sizes > 4, "{extent}");
+    assert!(extent.ends_with(&format!("{sizes} faults while all copies ran freely")), "{extent}");
+}
+
+#[test]
+fn a_failure_that_only_a_free_run_shows_is_the_answer_and_replays() {
+    let runner = with_loss(|log| log.plan.is_free_run() && !log.made.is_empty());
+    let (Answer { run, .. }, _) = of_restarts(&runner);
+    assert_eq!((run.findings.rank(), run.log.made.len()), ((true, LosesData), 1));
+    assert_eq!(replayed(&runner, &run).run.log.made[0].size, run.log.made[0].size);
 }

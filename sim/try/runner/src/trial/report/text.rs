@@ -211,6 +211,9 @@ pub fn headline(trial: &Trial) -> &'static str {
         Level::Holds if trial.context.evidence.fencing.refused > 0 => {
             "No data was lost. The store refused writes that came too late."
         }
+        Level::Holds if trial.context.has_lost_lock => {
+            "No data was lost, but the servers lost a lock that a job held."
+        }
         Level::Holds => "Nothing went wrong.",
         Level::NotJudged => {
             "This run could not have shown every failure, so it says nothing about the lock."

@@ -88,6 +88,8 @@ struct Run {
     keeps_schedule: bool,
     #[serde(default, skip_serializing_if = "is_default")]
     measures_lease: bool,
+    #[serde(default, skip_serializing_if = "is_default")]
+    draws_faults: bool,
 }
 
 impl SavedPlan {
@@ -109,6 +111,7 @@ impl SavedPlan {
             keeps_copies_for_verify: plan.keeps_copies,
             keeps_schedule: how.keeps_schedule,
             measures_lease: how.needs_lease,
+            draws_faults: plan.draws_faults,
         };
         faults.extend(plan.named().iter().copied().map(WrittenFault::of_named));
         let found_by = match self.measuring {
@@ -200,6 +203,7 @@ pub fn read(text: &str, version: Option<&str>) -> Result<SavedPlan, String> {
         time: Some(time),
         faults,
         keeps_copies: run.keeps_copies_for_verify,
+        draws_faults: run.draws_faults,
         ..Plan::default()
     };
     let (servers, has_limits) = (servers_of(&on, &set)?, found_by == FoundBy::Gate);

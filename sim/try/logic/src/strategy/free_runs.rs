@@ -1,0 +1,64 @@
+//! Checks a pass of `--faults` in runs that nobody steers.
+//!
+//! A search holds copies back to arrange its meetings, and might so keep two jobs apart. Here, each
+//! named fault strikes several times, at drawn moments and for drawn lengths, as under `--seeds`.
+//!
+//! These runs judge the data and the holders. The search has judged whether the work goes on.
+
+use std::sync::Arc;
+
+use fencepost_world::words::count;
+
+use super::answer::Answer;
+use super::reading::learn_reading;
+use super::runner::{RunError, Runner, run_unless_stopped};
+use super::seeds::seeds;
+use super::summary::broken_off;
+use crate::log::Log;
+use crate::plan::{Faults, Plan};
+use crate::settings::Settings;
+use crate::time::Time;
+
+/// The start of the copies costs more than a fault does, so few runs have several faults each.
+const RUNS: u64 = 2;
+const STRIKES: usize = 4;
+
+/// Returns the failure of a free run with the faults of `named`, or else the pass with their number.
+/// `calm` is the first run of the search.
+pub fn confirm_pass(
+    runner: &dyn Runner,
+    calm: &Log,
+    named: &Plan,
+    mut pass: Answer,
+) -> Result<Answer, RunError> {
+    // A dead master stays dead, so it dies once and last.
+    let (deaths, others): (Vec<_>, Vec<_>) = named.named().iter().partition(|it| it.kills_master());
+    let faults = Faults::InHolds([others.repeat(STRIKES), deaths].concat());
+    let plan = Plan { draws_faults: true, time: Some(Time::Virtual), ..named.with(faults) };
+    let plan = with_holds(&plan, calm, runner.settings());
+    if let Some(first) = run_unless_stopped(runner, &plan)? {
+        let runs = if first.findings.has_failed { 1 } else { RUNS };
+        let start = plan.seed.min(u64::MAX - runs);
+        let found = seeds(runner, &plan, Arc::new(first), &(start..start + runs))?;
+        if let Some(failure) = found.failure {
+            let answer = Answer::of(failure, runner.settings());
+            return Ok(Answer { doubts: Vec::new(), extent: pass.extent, ..answer });
+        }
+        let faults = found.all.iter().map(|it| it.faults).sum();
+        if faults == 0 {
+            pass.gap = Some("faults while all copies run freely: fencepost saw no holder to hit");
+        } else if let Some(extent) = &mut pass.extent {
+            let faults = count(faults, "fault", "faults");
+            *extent += &format!("; then {faults} while all copies ran freely");
+        }
+    }
+    pass.doubts.extend(runner.is_stopped().then(|| broken_off("")));
+    Ok(pass)
+}
+
+/// Adds the way to find the holds to a plan. Rounds need none, so `calm` may have looked for none.
+pub fn with_holds(plan: &Plan, calm: &Log, settings: &Settings) -> Plan {
+    let mut calm = calm.clone();
+    calm.plan.is_for_rounds = false;
+    Plan { reading: learn_reading(settings, &calm).unwrap_or(calm.plan.reading), ..plan.clone() }
+}
