@@ -2,6 +2,7 @@
 
     python3 tests/real/random_programs FENCEPOST SEED 200            the first 200 programs of this seed
     python3 tests/real/random_programs FENCEPOST SEED 200 --fixes    also follows each printed fix, and runs the gate again
+    python3 tests/real/random_programs FENCEPOST SEED 60 --hunts     a pass of `--faults` also has to pass `--seeds 0..8`
     python3 tests/real/random_programs FENCEPOST SEED --only 7 12    these programs
     python3 tests/real/random_programs FENCEPOST SEED --show 7       the report of one program
     python3 tests/real/random_programs FENCEPOST hard                a fixed list of programs that are easy to get wrong; so are `correct` and `wide`
@@ -16,6 +17,7 @@
 It needs PostgreSQL and MariaDB, and no library. It fails on a false pass, a false alarm, a wrong level or mistake, and a fix that does not cure.
 In a fixed list, it also fails on a program that is not judged, and on a failure without a mistake.
 "right level" is a failure without a mistake, for a flaw that needs no name.
+"near miss" is a pass that tells of a lost lock, for a program whose rivals ask too seldom.
 """
 
 import argparse
@@ -37,8 +39,10 @@ import services
 
 LISTS = {"hard": designs.HARD, "correct": designs.CORRECT, "wide": outages.WIDE + services.WIDE}
 KINDS = {"jobs": designs.draw, "outages": outages.draw, "services": services.draw}
-RIGHT = {"right pass", "right mistake", "right level", "cured"}
-HARMLESS = RIGHT | {"no mistake", "not judged"}
+RIGHT = {"right pass", "right mistake", "right level", "cured", "near miss", "hunt agrees"}
+HARMLESS = RIGHT | {"no mistake", "not judged", "hunt not judged"}
+# The gates whose faults `--seeds` can make.
+HUNTED = {"fencing", "restart", "server-killed", "failover", "planned-failover", "partition", "master-dies"}
 # Among drawn programs, one of so many may be not judged, and one of so many failures may have no mistake.
 NOT_JUDGED, UNNAMED = 50, 10
 
@@ -50,9 +54,9 @@ def draw(number: int) -> designs.Design:
     return KINDS[options.kinds[kind]](random.Random(f"{options.seed} {number}"), turn)
 
 
-def gate(design):
+def gate(design, runs=("--repeat=1",)):
     """Returns the exit code, the report and the CPU time."""
-    command = ["timeout", options.timeout, options.fencepost, "try", "--repeat=1", "--format=json", *design.arguments()]
+    command = ["timeout", options.timeout, options.fencepost, "try", *runs, "--format=json", *design.arguments()]
     process = subprocess.Popen(command, cwd=folder, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
     report = json.loads(process.stdout.read() or "{}")
     _, status, used = os.wait4(process.pid, 0)
@@ -84,6 +88,12 @@ def judge(number):
     code, report, seconds = gate(design)
     cause = report.get("collision") or {}
     results = [grade(flaw, code, report.get("level"), cause.get("mistake"))]
+    if results == ["false pass"] and design.may_escape() and any("lost a held lock" in it for it in report["warnings"]):
+        results = ["near miss"]
+    if options.hunts and code == 0 and design.gate in HUNTED:
+        # No lock here is fair, and only a hunt judges how long one copy waits.
+        hunted = gate(design, ["--seeds=0..8", "--max-wait=1h"])[0]
+        results.append({0: "hunt agrees", 1: "hunt finds more", 4: "hunt not judged"}.get(hunted, "no answer"))
     if options.fixes and flaw and flaw.cure and cause.get("fix"):
         results.append("not cured" if gate(design.fixed(cause["fix"]))[0] else "cured")
     said = [report["level"]] * (results[0] in ("false alarm", "wrong level")) if report else []
@@ -103,6 +113,7 @@ parser.add_argument("--show", type=int)
 parser.add_argument("--reports", action="store_true")
 parser.add_argument("--write", action="store_true")
 parser.add_argument("--fixes", action="store_true")
+parser.add_argument("--hunts", action="store_true")
 parser.add_argument("--jobs", type=int, default=1)
 parser.add_argument("--timeout", default="600", help="the seconds after which a gate counts as no answer")
 options = parser.parse_args()

@@ -33,11 +33,12 @@ KEEPS_LOCK = {
 }
 # In ms. Such a program has a session of 4 s, and ZooKeeper ends that at most one tick of 2 s late.
 LONG_WORK = 8000
+# In ms: the work under a lease of 10 s, and the time between two tries of a rival.
+WORKS, RETRIES = [10, 60, 200, 1500, 3000, 7000], [10, 150, 500, 1000, 2000, 5000]
 CHOICES = {
     "form": ["service", "service", "worker"],
     "items": ["one", "many"],
     "loser": ["waits", "gives-up", "refused"],
-    "work": [60, 200],
     # With a deadline, the store refuses a write after the end of its lease. That is safe only while the servers grant one lease at a time.
     "fence": ["none", "lock", "store", "deadline"],
     "persistence": ["none", "none", "aof-always"],
@@ -52,12 +53,19 @@ class Outage(Design):
     # A report would hide the value of an argument with the name `token`.
     fence: str = "none"
     persistence: str = "none"
+    # With 0, the program has its usual rests.
+    retry: int = 0
 
     def faults(self) -> list[str]:
         return [f"--faults={self.gate}", "--accept=overlaps"] + [f"--set=backend.persistence={self.persistence}"] * (self.persistence != "none")
 
     def expected(self) -> Flaw | None:
         return FLAWS.get(self.flaw)
+
+    def may_escape(self) -> bool:
+        # The rival's first try can fail on a broken connection, and the servers need a part of the job's extra second.
+        is_one_step = self.flaw in ("token-looked-up", "token-after-read")
+        return self.loses_lock() and self.retry > 500 + (0 if is_one_step else self.work)
 
     def restarts_redis(self) -> bool:
         return self.lock != "zookeeper" and self.gate in ("restart", "server-killed")
@@ -117,6 +125,10 @@ WIDE = [
     Outage(items="many", lock="redlock", loser="refused", work=200, gate="restart", fence="store"),
     # The run without faults has only ten jobs, and a refused worker comes back to an item after minutes.
     Outage(form="worker", items="many", lock="zookeeper", loser="refused", work=LONG_WORK, gate="partition", flaw="no-token"),
+    # The rival asks again only after the job's wait, while the servers settle.
+    Outage(form="worker", lock="redlock", loser="refused", work=3000, retry=1000, gate="restart", flaw="no-token"),
+    # The rival comes only after the lease, so the pass has to tell of the lost lock.
+    Outage(form="worker", loser="refused", retry=12_000, gate="restart", flaw="no-token"),
 ]
 
 
@@ -129,4 +141,8 @@ def draw(chance: random.Random, number: int) -> Outage:
     flaws = [(name, it.fits) for name, it in FLAWS.items() if any(map(it.fits, designs))]
     name, fits = ("none", Outage.is_correct) if number % 5 in (0, 3) else chance.choice(flaws)
     design = chance.choice(list(filter(fits, designs)))
-    return replace(design, flaw=name, work=LONG_WORK if lock == "zookeeper" and design.loses_lock() else design.work)
+    # On ZooKeeper, long work comes with a short session, and a waiter sends no pings.
+    works, retries = WORKS, RETRIES
+    if lock == "zookeeper":
+        works, retries = ([LONG_WORK], RETRIES[:4]) if design.loses_lock() else (WORKS[:-1], RETRIES)
+    return replace(design, flaw=name, work=chance.choice(works), retry=chance.choice(retries))

@@ -48,7 +48,7 @@ class Service(Design):
         return all(rules)
 
 
-def flaw(feature: str, names: list[str], level: str = "loses-data", **needs: str) -> Flaw:
+def flaw(feature: str, names: list[str], level: str = "loses-data", **needs: str | int) -> Flaw:
     return Flaw.any_of(names, lambda it: it.feature == feature and needs.items() <= vars(it).items(), level)
 
 
@@ -66,6 +66,8 @@ FLAWS = {
     "rare-other-lock": flaw("bundle", ["different-locks"]),
     "rare-early-read": flaw("bundle", ["read-before-lock"]),
     "rare-early-release": flaw("bundle", ["release-before-commit"]),
+    # Only a bundle waits for a reply while that variable has its stock.
+    "rare-shared-variable": flaw("bundle", [], items="few", customers=2, work=0),
     "rare-no-finally": flaw("bundle", ["skipped-release"], STUCK, lock="watchdog"),
     # The release can come before the read or after it.
     "timeout-frees-lock": flaw("deadline", ["release-before-commit", "no-lock"]),

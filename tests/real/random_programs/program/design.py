@@ -18,6 +18,10 @@ FIRST_TOKEN = 1_000_000 if TOKEN == "lock" and LOCK != "zookeeper" else 0
 IS_LONG = WORK > 4
 SESSION_MS = 4000 if IS_LONG else 10_000
 REQUESTS_OF_COPY, REST, POLL = (12, 4, 0.6) if IS_LONG else (40, 0.5, 0.15)
+# A waiter asks again after POLL, and a worker whose job has failed after RETRY.
+RETRY = REST
+if int(given.get("retry", 0)):
+    POLL = RETRY = int(given["retry"]) / 1000
 TIMEOUT = 5 if GATE == "hang" and FLAW != "no-timeout" else None
 LOCK_TIMEOUT = None if FLAW == "vote-without-timeout" else 0.1 if GATE == "outage" or IS_OUTAGE and LOCK == "redlock" else 5
 

@@ -19,7 +19,7 @@ def acquire(lock):
             if time.monotonic() >= until:
                 lock.release() if FLAW == "loser-releases" else lock.leave()
                 return FLAW == "ignored-refusal"
-            time.sleep(POLL + os.urandom(1)[0] / 2550)
+            time.sleep(POLL + min(POLL, os.urandom(1)[0] / 2550))
     except OSError:
         if FLAW != "fail-open":
             raise

@@ -113,7 +113,7 @@ class Order:
             return 409
         if self.flaw != "rare-early-read":
             await self.read()
-        if FEATURE == "mutex":
+        if FEATURE == "mutex" or self.flaw == "rare-shared-variable":
             # The other requests of the process run during this call.
             await redis("GET", f"discount:{self.item}")
         if WORK:
@@ -132,7 +132,7 @@ class Order:
         return bool(await redis("GET", f"seen:{self.key}"))
 
     async def read(self) -> None:
-        keeper = Order if self.flaw == "shared-variable" else self
+        keeper = Order if FLAW.endswith("shared-variable") else self
         [keeper.seen] = await books.read(self.item, "pieces")
 
     async def write(self, within: float | None = DEADLINE if FEATURE == "write-timeout" else None) -> int:

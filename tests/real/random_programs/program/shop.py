@@ -10,7 +10,7 @@ import time
 from contextlib import suppress
 
 from clients import HOST, ports_of
-from design import COMMAND, FIRST_TOKEN, FLAW, FORM, GATE, ITEM_COUNT, ITEMS, LOCK, REQUESTS_OF_COPY, REST, STOCK, items_of, scattered
+from design import COMMAND, FIRST_TOKEN, FLAW, FORM, GATE, ITEM_COUNT, ITEMS, LOCK, REQUESTS_OF_COPY, REST, RETRY, STOCK, items_of, scattered
 from job import job, release
 from locks import Znode, lock_of, servers
 from stores import store
@@ -69,8 +69,9 @@ def service():
 def worker():
     done = 0
     for turn in turns():
-        done += job(items_of(done if ITEMS == "once" else wish(turn, int(os.environ["FENCEPOST_COPY"])))) in (200, 410)
-        time.sleep(REST)
+        is_done = job(items_of(done if ITEMS == "once" else wish(turn, int(os.environ["FENCEPOST_COPY"])))) in (200, 410)
+        done += is_done
+        time.sleep(REST if is_done else RETRY)
 
 
 def consumer():
