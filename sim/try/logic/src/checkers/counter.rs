@@ -7,10 +7,11 @@
 //! That is only a warning, since the traffic does not show what the store does with the number.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use fencepost_core::lean::Order as _;
 use fencepost_product::Need;
-use fencepost_protocols::Ttl;
+use fencepost_protocols::{Access, Ttl};
 
 use crate::log::{Exchange, Job, Log, Played};
 use crate::plan::Rounds;
@@ -66,11 +67,11 @@ fn setbacks<'l>(
     for Exchange { request, sent, .. } in jobs.iter().flatten().filter(|it| it.has_written()) {
         for access in &request.accesses {
             let writers = writers.entry(&access.place).or_default();
-            match access.ttl {
-                Some(Ttl::After(ttl)) if !access.is_insert => {
-                    expiries.entry(&access.place).or_default().insert(*sent, *sent + ttl);
+            match expiry(access) {
+                Some(ttl) => {
+                    _ = expiries.entry(&access.place).or_default().insert(*sent, *sent + ttl)
                 }
-                _ => _ = writers.insert(request.action()),
+                None => _ = writers.insert(request.action()),
             }
         }
     }
@@ -82,7 +83,11 @@ fn setbacks<'l>(
     for issued in jobs.iter().flat_map(|job| issued_to(job, servers)) {
         let Exchange { request, server, .. } = issued.exchange;
         // With a second write, such as `DEL` or `DECR`, the program sets the counter back itself.
-        if request.accesses.iter().any(|it| writers[it.place.as_str()].len() == 1) {
+        if request
+            .accesses
+            .iter()
+            .any(|it| expiry(it).is_none() && writers[it.place.as_str()].len() == 1)
+        {
             let names = Vec::from_iter(request.data().into_iter().map(|it| it.name));
             counters.entry((names, are_independent.then_some(server))).or_default().push(issued);
         }
@@ -98,6 +103,14 @@ fn setbacks<'l>(
         }
     }
     all
+}
+
+/// Returns the time to live, if a write sets nothing else.
+const fn expiry(access: &Access) -> Option<Duration> {
+    match access.ttl {
+        Some(Ttl::After(ttl)) if !access.is_insert => Some(ttl),
+        _ => None,
+    }
 }
 
 fn issued_to<'l>(job: &[&'l Exchange], servers: &[String]) -> Vec<Issued<'l>> {

@@ -265,7 +265,7 @@ fn result_of(run: Arc<Judged>) -> FaultResult {
 mod tests {
     use super::*;
     use crate::log::Verification;
-    use crate::testing::{Scripted, log, ms, with};
+    use crate::testing::{Scripted, at, log, ms, with};
 
     /// Each run draws 20 delays of 1 s. Returns the numbers of those in the failure, and whether it warns.
     fn search(is_lost: fn(&Late, &[u64]) -> bool) -> (Option<Vec<u64>>, bool) {
@@ -293,6 +293,20 @@ mod tests {
     #[test]
     fn a_failure_shrinks_to_the_delays_that_it_needs() {
         assert_eq!(search(|_, it| it.contains(&4) && it.contains(&13)), (Some(vec![4, 13]), false));
+    }
+
+    #[test]
+    fn a_copy_that_serves_two_requests_at_once_gets_more_runs() {
+        let runs = |second_at| {
+            let call = |ms| Call { at: at(ms), answer: Some((200, at(ms + 5))), ..Call::default() };
+            let runner = Scripted::new(move |_, _| {
+                with(log("1 - wait"), |it| it.traffic.calls = vec![call(0), call(second_at)])
+            });
+            let mut results = LateResults::default();
+            results.search(&runner, &log("1 - wait"), &Late::default(), RUNS).unwrap();
+            results.runs
+        };
+        assert_eq!([runs(9), runs(1)], [2, 6]);
     }
 
     #[test]

@@ -9,8 +9,9 @@ use fencepost_search::table::ROWS;
 use fencepost_world::judge::Level::{self, Holds, LosesData, NotJudged, Overlaps};
 use fencepost_world::judge::ViolationKind::{StaleWrite, TwoHolders};
 
-use crate::log::{End, Log, Verification};
+use crate::log::{End, Verification};
 use crate::plan::{Attempt, Baseline, Faults, Moment, Named, Plan, Until, Writes};
+use crate::strategy::free_runs::confirm_pass;
 use crate::strategy::{Answer, Judged, Margins, Scope, margins, replay, run, seeds, verdict};
 use crate::testing::{
     Scripted, Stage, Toy, baseline, event_of, moment, ms, named, names, plan, row, series, with,
@@ -43,24 +44,6 @@ fn everyday() -> Limits {
 fn of_cases(runner: &Scripted, cases: &[&'static str]) -> Answer {
     let scope = Scope::Cases(cases.to_vec());
     verdict(runner, &first(runner), (&scope, Limits::default()), &Plan::default()).unwrap()
-}
-
-/// Returns the answer of `--faults restart`, and the free runs among its plans.
-fn of_restarts(runner: &Scripted) -> (Answer, Vec<Plan>) {
-    let (scope, then) = (Scope::Cases(Vec::new()), named(&[Named::Restart]));
-    let answer = verdict(runner, &first(runner), (&scope, everyday()), &then).unwrap();
-    (answer, runner.plans.borrow().iter().filter(|it| it.is_free_run()).cloned().collect())
-}
-
-/// The fenced toy, whose `--verify` fails where `is_lost` says so.
-fn with_loss(is_lost: fn(&Log) -> bool) -> Scripted {
-    let runner = Scripted::new(move |settings, plan| {
-        with(FENCED.run(settings, plan), |log| {
-            let failed = Verification { passed: false, ended: String::new(), output: Vec::new() };
-            log.verification = is_lost(log).then_some(failed);
-        })
-    });
-    with(runner, |it| it.settings.accept = vec![TwoHolders, StaleWrite])
 }
 
 fn margins_of(runner: &Scripted, only: &str) -> Margins {
@@ -410,21 +393,26 @@ fn a_pass_after_a_single_try_names_a_stronger_command() {
 }
 
 #[test]
-fn a_pass_of_named_faults_has_survived_free_runs_with_drawn_lengths() {
-    let runner = with_loss(|_| false);
-    let (answer, free) = of_restarts(&runner);
-    assert_eq!((answer.run.findings.has_failed, answer.doubts), (false, Vec::new()));
-    let made = free.iter().flat_map(|it| run(&runner, it).unwrap().log.made);
-    let sizes = BTreeSet::from_iter(made.map(|it| it.size)).len();
-    let extent = answer.extent.unwrap();
-    assert!(sizes > 4, "{extent}");
-    assert!(extent.ends_with(&format!("{sizes} faults while all copies ran freely")), "{extent}");
+fn free_runs_draw_the_length_of_each_restart_and_a_pass_counts_them() {
+    let runner = with(FENCED.runner(), |it| it.settings.accept = vec![TwoHolders, StaleWrite]);
+    let calm = first(&runner);
+    let pass = Answer { extent: Some(String::new()), ..Answer::of(calm.clone(), &runner.settings) };
+    let answer = confirm_pass(&runner, &calm.log, &named(&[Named::Restart]), pass).unwrap();
+    let made = runner.plans.take().into_iter().flat_map(|it| run(&runner, &it).unwrap().log.made);
+    assert_eq!(BTreeSet::from_iter(made.map(|it| it.size)).len(), 8);
+    assert_eq!(answer.extent.unwrap(), "; then 8 faults while all copies ran freely");
 }
 
 #[test]
 fn a_failure_that_only_a_free_run_shows_is_the_answer_and_replays() {
-    let runner = with_loss(|log| log.plan.is_free_run() && !log.made.is_empty());
-    let (Answer { run, .. }, _) = of_restarts(&runner);
+    let runner = Scripted::new(|settings, plan| {
+        with(UNFENCED.run(settings, plan), |log| {
+            let failed = Verification { passed: false, ended: String::new(), output: Vec::new() };
+            log.verification = (plan.is_free_run() && !log.made.is_empty()).then_some(failed);
+        })
+    });
+    let (scope, then) = (Scope::Cases(Vec::new()), named(&[Named::Crash]));
+    let run = verdict(&runner, &first(&runner), (&scope, everyday()), &then).unwrap().run;
     assert_eq!((run.findings.rank(), run.log.made.len()), ((true, LosesData), 1));
-    assert_eq!(replayed(&runner, &run).run.log.made[0].size, run.log.made[0].size);
+    assert!(replayed(&runner, &run).run.findings.has_failed);
 }
