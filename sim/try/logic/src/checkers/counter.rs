@@ -7,9 +7,11 @@
 //! That is only a warning, since the traffic does not show what the store does with the number.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use fencepost_core::lean::Order as _;
 use fencepost_product::Need;
+use fencepost_protocols::{Access, Ttl};
 
 use crate::log::{Exchange, Job, Log, Played};
 use crate::plan::Rounds;
@@ -61,16 +63,31 @@ fn setbacks<'l>(
     are_independent: bool,
 ) -> Vec<[Issued<'l>; 2]> {
     let mut writers = BTreeMap::<&str, BTreeSet<u64>>::new();
-    for Exchange { request, .. } in jobs.iter().flatten().filter(|it| it.has_written()) {
+    let mut expiries = BTreeMap::<&str, BTreeMap<_, _>>::new();
+    for Exchange { request, sent, .. } in jobs.iter().flatten().filter(|it| it.has_written()) {
         for access in &request.accesses {
-            writers.entry(&access.place).or_default().insert(request.action());
+            let writers = writers.entry(&access.place).or_default();
+            match expiry(access) {
+                Some(ttl) => {
+                    _ = expiries.entry(&access.place).or_default().insert(*sent, *sent + ttl)
+                }
+                None => _ = writers.insert(request.action()),
+            }
         }
     }
+    let has_expired = |Exchange { request, sent, done, .. }: &Exchange| {
+        let own = request.accesses.iter().filter_map(|it| expiries.get(it.place.as_str()));
+        own.filter_map(|it| it.range(..*sent).next_back()).any(|(_, end)| Some(*end) <= *done)
+    };
     let mut counters = BTreeMap::<_, Vec<Issued<'_>>>::new();
     for issued in jobs.iter().flat_map(|job| issued_to(job, servers)) {
         let Exchange { request, server, .. } = issued.exchange;
-        // With a second write, such as `EXPIRE` or `DECR`, the program sets the counter back itself.
-        if request.accesses.iter().any(|it| writers[it.place.as_str()].len() == 1) {
+        // With a second write, such as `DEL` or `DECR`, the program sets the counter back itself.
+        if request
+            .accesses
+            .iter()
+            .any(|it| expiry(it).is_none() && writers[it.place.as_str()].len() == 1)
+        {
             let names = Vec::from_iter(request.data().into_iter().map(|it| it.name));
             counters.entry((names, are_independent.then_some(server))).or_default().push(issued);
         }
@@ -82,10 +99,18 @@ fn setbacks<'l>(
         let (rises, others): (Vec<_>, Vec<_>) =
             pairs.partition(|[earlier, later]| earlier.number < later.number);
         if rises.len() >= FEWEST_RISES.max(others.len()) {
-            all.extend(others);
+            all.extend(others.into_iter().filter(|[_, later]| !has_expired(later.exchange)));
         }
     }
     all
+}
+
+/// Returns the time to live, if a write sets nothing else.
+const fn expiry(access: &Access) -> Option<Duration> {
+    match access.ttl {
+        Some(Ttl::After(ttl)) if !access.is_insert => Some(ttl),
+        _ => None,
+    }
 }
 
 fn issued_to<'l>(job: &[&'l Exchange], servers: &[String]) -> Vec<Issued<'l>> {

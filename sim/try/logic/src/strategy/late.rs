@@ -29,6 +29,10 @@ use crate::time::size_in_words;
 /// The number of runs with delays of everyday size. Longer limits add one.
 pub const RUNS: u64 = 2;
 
+/// A race of two threads needs the same copy's next request during a delay, which is rarer than a
+/// rival. So a service with threads gets so many times the runs.
+const THREADS_FACTOR: u64 = 3;
+
 /// A sequence that has come so often is seldom late any more. A new run then finds more.
 const COMMON: u64 = 24;
 
@@ -91,7 +95,7 @@ impl LateResults {
         })
     }
 
-    /// Draws up to `runs` plans within these bounds. `calm` is the run without faults.
+    /// Draws `runs` plans within these bounds, or more for threads. `calm` is the run without faults.
     pub fn search(
         &mut self,
         runner: &dyn Runner,
@@ -100,8 +104,9 @@ impl LateResults {
         runs: u64,
     ) -> Result<(), RunError> {
         let mut enough = Some(enough_of(calm)).filter(|it| !it.is_empty());
-        for number in 1..=runs {
-            if self.failure.is_some() {
+        for number in 1.. {
+            let runs = if self.has_threads { THREADS_FACTOR * runs } else { runs };
+            if self.failure.is_some() || number > runs {
                 break;
             }
             runner.tell(&format!("run {number} of {runs} with late messages"));
@@ -260,7 +265,7 @@ fn result_of(run: Arc<Judged>) -> FaultResult {
 mod tests {
     use super::*;
     use crate::log::Verification;
-    use crate::testing::{Scripted, log, ms, with};
+    use crate::testing::{Scripted, at, log, ms, with};
 
     /// Each run draws 20 delays of 1 s. Returns the numbers of those in the failure, and whether it warns.
     fn search(is_lost: fn(&Late, &[u64]) -> bool) -> (Option<Vec<u64>>, bool) {
@@ -288,6 +293,20 @@ mod tests {
     #[test]
     fn a_failure_shrinks_to_the_delays_that_it_needs() {
         assert_eq!(search(|_, it| it.contains(&4) && it.contains(&13)), (Some(vec![4, 13]), false));
+    }
+
+    #[test]
+    fn a_copy_that_serves_two_requests_at_once_gets_more_runs() {
+        let runs = |second_at| {
+            let call = |ms| Call { at: at(ms), answer: Some((200, at(ms + 5))), ..Call::default() };
+            let runner = Scripted::new(move |_, _| {
+                with(log("1 - wait"), |it| it.traffic.calls = vec![call(0), call(second_at)])
+            });
+            let mut results = LateResults::default();
+            results.search(&runner, &log("1 - wait"), &Late::default(), RUNS).unwrap();
+            results.runs
+        };
+        assert_eq!([runs(9), runs(1)], [2, 6]);
     }
 
     #[test]

@@ -1,5 +1,6 @@
 //! The answers for the toy program. Its lease is 2 s, its work 0.3 s, and a rival asks every 0.2 s.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use fencepost_product::Group;
@@ -8,8 +9,9 @@ use fencepost_search::table::ROWS;
 use fencepost_world::judge::Level::{self, Holds, LosesData, NotJudged, Overlaps};
 use fencepost_world::judge::ViolationKind::{StaleWrite, TwoHolders};
 
-use crate::log::End;
+use crate::log::{End, Verification};
 use crate::plan::{Attempt, Baseline, Faults, Moment, Named, Plan, Until, Writes};
+use crate::strategy::free_runs::confirm_pass;
 use crate::strategy::{Answer, Judged, Margins, Scope, margins, replay, run, seeds, verdict};
 use crate::testing::{
     Scripted, Stage, Toy, baseline, event_of, moment, ms, named, names, plan, row, series, with,
@@ -388,4 +390,29 @@ fn a_pass_after_a_single_try_names_a_stronger_command() {
     once.findings = crate::checkers::check(&settings, &once.log);
     let warnings = Answer::of_single_try(Arc::new(once), &settings).warnings;
     assert!(warnings.iter().any(|it| it.contains("only once. `--margins`")), "{warnings:?}");
+}
+
+#[test]
+fn free_runs_draw_the_length_of_each_restart_and_a_pass_counts_them() {
+    let runner = with(FENCED.runner(), |it| it.settings.accept = vec![TwoHolders, StaleWrite]);
+    let calm = first(&runner);
+    let pass = Answer { extent: Some(String::new()), ..Answer::of(calm.clone(), &runner.settings) };
+    let answer = confirm_pass(&runner, &calm.log, &named(&[Named::Restart]), pass).unwrap();
+    let made = runner.plans.take().into_iter().flat_map(|it| run(&runner, &it).unwrap().log.made);
+    assert_eq!(BTreeSet::from_iter(made.map(|it| it.size)).len(), 8);
+    assert_eq!(answer.extent.unwrap(), "; then 8 faults while all copies ran freely");
+}
+
+#[test]
+fn a_failure_that_only_a_free_run_shows_is_the_answer_and_replays() {
+    let runner = Scripted::new(|settings, plan| {
+        with(UNFENCED.run(settings, plan), |log| {
+            let failed = Verification { passed: false, ended: String::new(), output: Vec::new() };
+            log.verification = (plan.is_free_run() && !log.made.is_empty()).then_some(failed);
+        })
+    });
+    let (scope, then) = (Scope::Cases(Vec::new()), named(&[Named::Crash]));
+    let run = verdict(&runner, &first(&runner), (&scope, everyday()), &then).unwrap().run;
+    assert_eq!((run.findings.rank(), run.log.made.len()), ((true, LosesData), 1));
+    assert!(replayed(&runner, &run).run.findings.has_failed);
 }
