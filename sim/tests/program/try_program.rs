@@ -83,12 +83,9 @@ fn a_paused_holder_oversells(time: &str) {
     let report = json(&output);
     assert_eq!(report["as_expected"], true);
     assert_eq!(report["level"], "overlaps");
-    let stronger = match time {
-        "real" => "`--seeds 20` tries more moments",
-        _ => "`--margins` in the place of `--faults` tries the other moments",
-    };
-    let once = format!("Each fault came only once. {stronger}.");
-    assert_eq!(report["warnings"], Value::from([once]));
+    let once =
+        (time == "real").then_some("Each fault came only once. `--seeds 20` tries more moments.");
+    assert_eq!(report["warnings"], Value::from_iter(once));
     assert_eq!(kinds(&report), ["two-holders"].into(), "{report:#}");
     assert_eq!(report["oversold"], 0);
     assert!(report["fenced_off"].as_u64() >= Some(1));

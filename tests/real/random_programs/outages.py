@@ -64,8 +64,7 @@ class Outage(Design):
 
     def may_escape(self) -> bool:
         # The rival's first try can fail on a broken connection, and the servers need a part of the job's extra second.
-        is_one_step = self.flaw in ("token-looked-up", "token-after-read")
-        return self.loses_lock() and self.retry > 500 + (0 if is_one_step else self.work)
+        return self.loses_lock() and self.retry > 500 + self.work
 
     def restarts_redis(self) -> bool:
         return self.lock != "zookeeper" and self.gate in ("restart", "server-killed")
@@ -129,6 +128,9 @@ WIDE = [
     Outage(form="worker", lock="redlock", loser="refused", work=3000, retry=1000, gate="restart", flaw="no-token"),
     # The rival comes only after the lease, so the pass has to tell of the lost lock.
     Outage(form="worker", loser="refused", retry=12_000, gate="restart", flaw="no-token"),
+    # The work is longer than a job's wait, so the job has to write between the rival's read and its token.
+    # The rival's second try comes only after that wait, so the restart has to come earlier.
+    Outage(form="worker", work=3000, retry=2000, gate="restart", fence="store", flaw="token-after-read"),
 ]
 
 

@@ -14,7 +14,6 @@ use fencepost_product::Need;
 use fencepost_protocols::{Access, Ttl};
 
 use crate::log::{Exchange, Job, Log, Played};
-use crate::plan::Rounds;
 
 /// A job may send a small number by chance, as in `WHERE id = 1`.
 const FEWEST_RISES: usize = 2;
@@ -26,34 +25,39 @@ struct Issued<'l> {
     number: u64,
 }
 
-/// Returns the warning about a counter that the outage of this round has set back.
-pub fn repeated_number(played: &Played, log: &Log, rounds: &Rounds) -> Option<String> {
-    let [earlier, later] = setback(played, log, rounds)?;
-    Some(format!(
-        "In an outage, `{}` returned {}, although its counter had already reached {}. \
-         The job sends that number to its store. If it is a fencing token, two jobs can have the same one, \
-         and the store refuses lower ones until the counter has caught up. Let the store issue the token.",
-        later.exchange.request.text, later.number, earlier.number
-    ))
+/// Two numbers of a counter, of which the later one is no larger.
+pub struct Setback<'l> {
+    earlier: Issued<'l>,
+    later: Issued<'l>,
 }
 
-/// Whether the rival got a lower number than the job. With a new counter, both would have had 1.
-pub fn has_rival_got_less(played: &Played, log: &Log, rounds: &Rounds) -> bool {
-    setback(played, log, rounds).is_some_and(|[earlier, later]| later.number < earlier.number)
-}
-
-fn setback<'l>(played: &Played, log: &'l Log, rounds: &Rounds) -> Option<[Issued<'l>; 2]> {
-    if !rounds.list[played.entry].is_outage() {
-        return None;
+impl<'l> Setback<'l> {
+    pub fn all(log: &'l Log) -> Vec<Self> {
+        let facts = &log.lock.facts;
+        let of_job =
+            |job: &Job| Vec::from_iter(job.exchanges.iter().map(|it| &log.traffic.exchanges[*it]));
+        let jobs = Vec::from_iter(log.rounds.jobs.all.iter().map(of_job));
+        let all = setbacks(&jobs, &facts.servers, facts.has(Need::IndependentServers));
+        all.into_iter().map(|[earlier, later]| Self { earlier, later }).collect()
     }
-    let facts = &log.lock.facts;
-    let of_job =
-        |job: &Job| Vec::from_iter(job.exchanges.iter().map(|it| &log.traffic.exchanges[*it]));
-    let jobs = Vec::from_iter(log.rounds.jobs.all.iter().map(of_job));
-    let time = Some(played.first_fault_at())..=Some(played.ended);
-    setbacks(&jobs, &facts.servers, facts.has(Need::IndependentServers))
-        .into_iter()
-        .find(|[_, later]| time.contains(&later.exchange.done))
+
+    pub fn is_in(&self, played: &Played) -> bool {
+        (Some(played.first_fault_at())..=Some(played.ended)).contains(&self.later.exchange.done)
+    }
+
+    /// Whether the rival got a lower number than the job. With a new counter, both would have had 1.
+    pub const fn is_lower(&self) -> bool {
+        self.later.number < self.earlier.number
+    }
+
+    pub fn warning(&self) -> String {
+        format!(
+            "In an outage, `{}` returned {}, although its counter had already reached {}. \
+             The job sends that number to its store. If it is a fencing token, two jobs can have the same one, \
+             and the store refuses lower ones until the counter has caught up. Let the store issue the token.",
+            self.later.exchange.request.text, self.later.number, self.earlier.number
+        )
+    }
 }
 
 /// Returns each number that is no larger than the last one of its counter, behind that one.

@@ -11,9 +11,11 @@
 //! It cannot tell a stuck item from a sold-out one if both get the same requests, and the work may
 //! have run out.
 
+use std::collections::BTreeSet;
+
 use fencepost_search::table::{EVERYDAY, SIGTERM};
 use fencepost_world::SimTime;
-use fencepost_world::history::RecordId;
+use fencepost_world::history::{Event, RecordId};
 use fencepost_world::judge::{Violation, ViolationKind};
 
 use super::findings::CheckerResult;
@@ -26,8 +28,6 @@ use crate::time::size_in_words;
 
 /// A worker has no input if so many of its latest jobs have only asked an empty queue.
 const EMPTY_POLLS: usize = 2;
-/// A probe sends more requests than this, unless the load has run out or they wait for long.
-const FEWEST_ERRORS: usize = 5;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Probed {
@@ -118,8 +118,8 @@ pub fn probed(settings: &Settings, log: &Log, rounds: &Rounds, played: &Played) 
     }
 }
 
-/// Each broken connection in a pool fails one request, however long ago it broke. So a few errors
-/// show nothing, unless a server has refused the last job.
+/// Each broken connection in a pool fails one request, however long ago it broke. So that many
+/// errors show nothing, unless a server has refused the last job.
 fn may_have_dead_connection(copy: usize, played: &Played, log: &Log) -> bool {
     let own = log.rounds.jobs.latest(copy).map(|(_, job)| job);
     let of_probe = Vec::from_iter(
@@ -128,9 +128,26 @@ fn may_have_dead_connection(copy: usize, played: &Played, log: &Log) -> bool {
     let Some(last) = of_probe.first() else { return false };
     let answer = last.call.and_then(|it| log.traffic.calls[it].answer);
     let mut requests = last.exchanges.iter().map(|it| &log.traffic.exchanges[*it]);
-    of_probe.len() < FEWEST_ERRORS
+    of_probe.len() <= most_connections(copy, played, log)
         && answer.is_some_and(|(status, _)| status >= SERVER_ERROR)
         && !requests.any(|it| it.reply.is_some() && !it.is_granted())
+}
+
+/// Returns the most connections that a copy has had at once before a probe.
+fn most_connections(copy: usize, played: &Played, log: &Log) -> usize {
+    let own = log.traffic.exchanges.iter().filter(|it| it.copy == copy);
+    let own = BTreeSet::from_iter(own.map(|it| it.connection));
+    let mut open = BTreeSet::new();
+    let records = log.run.history.records().iter().take_while(|it| Some(it.at) <= played.healed);
+    let counts = records.map(|record| {
+        match record.event {
+            Event::Connected(it) if own.contains(&it) => open.insert(it),
+            Event::Closed(it) | Event::ConnectionLost { connection: it, .. } => open.remove(&it),
+            _ => false,
+        };
+        open.len()
+    });
+    counts.max().unwrap_or_default()
 }
 
 /// Returns the end of a wait that was too long, although the copies have passed the probe or ended.

@@ -4,7 +4,6 @@
 //! warning: a job does well to keep its lock while one of its writes may still arrive.
 
 use fencepost_product::Act;
-use fencepost_protocols::Ttl;
 use fencepost_search::table::EVERYDAY;
 
 use crate::log::{Exchange, Log, Played};
@@ -27,10 +26,10 @@ pub fn unreleased_lock(played: &Played, log: &Log, rounds: &Rounds) -> Option<St
         |it: &Exchange| it.sent < played.began && role(it) == Role::Take && it.is_granted();
     let place = *job.exchanges.iter().rfind(|it| is_grant(&exchanges[**it]))?;
     let take = &exchanges[place];
-    let key = take.request.accesses.first()?;
-    let Ttl::After(lease) = key.ttl? else { return None };
+    // A lock that is no write ends with its session or its transaction.
+    let key = take.request.data().into_iter().next().filter(|_| take.has_written())?;
     let mut on_key = exchanges[place + 1..].iter().filter(|it| {
-        it.server == take.server && it.request.accesses.iter().any(|it| it.place == key.place)
+        it.server == take.server && it.request.data().iter().any(|it| it.name == key.name)
     });
     let next =
         on_key.find(|it| it.has_written() || it.copy == take.copy && role(it) != Role::Take)?;
@@ -38,9 +37,9 @@ pub fn unreleased_lock(played: &Played, log: &Log, rounds: &Rounds) -> Option<St
         return None;
     }
     Some(format!(
-        "{} The job then sent no release, so its lock stayed for the lease of {}. \
+        "{} The job then sent no release, and the next grant came {} after its own. \
          Release on every path on which no write is under way.",
         log.sentence_of_round(played)?,
-        size_in_words(lease)
+        size_in_words(next.sent.saturating_since(take.sent))
     ))
 }

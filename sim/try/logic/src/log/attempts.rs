@@ -4,6 +4,7 @@
 //! [`Handover`] says that a rival got the lock at 2.1 s, and its [`Aftermath`] that two holds
 //! overlapped. A record has no verdict: the checkers give that.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use fencepost_product::Act;
@@ -38,6 +39,8 @@ pub struct AttemptRecord {
     pub usual_hold: Option<Duration>,
     /// Whether that fault came again at a better moment.
     pub is_repeated: bool,
+    /// See [`Series::saves_polls`](crate::plan::Series::saves_polls).
+    pub paused_waiters: BTreeSet<usize>,
     pub handover: Handover,
     pub aftermath: Aftermath,
 }
@@ -138,6 +141,7 @@ impl AttemptRecord {
             pairs: 0,
             usual_hold: None,
             is_repeated: false,
+            paused_waiters: BTreeSet::new(),
             handover: Handover::default(),
             aftermath: Aftermath::default(),
         }

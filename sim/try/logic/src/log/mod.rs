@@ -35,6 +35,7 @@ pub use self::statements::{FailingWrite, Statements, StrayRelease, Unanswered};
 pub use self::traffic::{Call, Exchange, QUEUED, SERVER_ERROR, Traffic};
 pub use self::transactions::Committed;
 use crate::plan::{Arrival, Faults, Named, Plan, Role};
+use crate::settings::Settings;
 use crate::step::{Step, whereabouts};
 use crate::time::Time;
 
@@ -137,6 +138,11 @@ pub struct Reads {
 }
 
 impl Log {
+    /// Only virtual time repeats a run, and only if it begins with the same data.
+    pub fn can_be_repeated(&self, settings: &Settings) -> bool {
+        self.span.time == Time::Virtual && (settings.has_setup || !self.host.leaves_data())
+    }
+
     /// Returns the time that the run took on its own clock.
     pub fn length(&self) -> Duration {
         self.run.history.end().saturating_since(self.span.began)

@@ -88,6 +88,9 @@ pub struct Series {
     pub shift: usize,
     /// Whether the run ends once the shop has sold a piece twice. The later attempts would not count.
     pub ends_at_loss: bool,
+    /// Whether the rivals of a dead holder may be paused for most of its lease.
+    #[serde(skip)]
+    pub saves_polls: bool,
     pub baseline: Arc<Baseline>,
 }
 

@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use super::attempt::Attempt;
 use super::moment::Moment;
-use super::workload::{StepId, Workload};
+use super::workload::{JobKind, StepId, Workload};
 use crate::format::{self, is_default};
 use crate::time::size_in_words;
 
@@ -68,6 +68,10 @@ pub struct Round {
     pub rival: usize,
     #[serde(default, skip_serializing_if = "is_default")]
     pub order: Order,
+    /// The place of the step before which the rival waits in [`Order::RivalReads`].
+    /// `None` for the middle of its job.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub rival_step: Option<usize>,
     /// The job stops at `step`, and the fault hits its rival after so many different requests.
     #[serde(default, skip_serializing_if = "is_default")]
     pub hits_waiter: Option<usize>,
@@ -157,6 +161,7 @@ impl Round {
             step: step.clone(),
             rival: 0,
             order: Order::default(),
+            rival_step: None,
             hits_waiter: None,
             is_last_piece: false,
             is_alone: false,
@@ -167,6 +172,12 @@ impl Round {
             split_vote: Duration::ZERO,
             prelude: Prelude::None,
         }
+    }
+
+    /// Returns the step before which the rival waits for the job, if it does.
+    pub fn rival_stop<'k>(&self, kind: &'k JobKind) -> Option<&'k StepId> {
+        let step = self.rival_step.and_then(|it| kind.steps.get(it));
+        (self.order == Order::RivalReads).then(|| &step.unwrap_or_else(|| kind.middle()).id)
     }
 
     /// Whether the fault does this to the job's copy, and not to a server.

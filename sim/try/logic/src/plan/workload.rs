@@ -293,16 +293,20 @@ impl JobKind {
             .find(|it| it.matters() && matches!(it.role, Role::Read | Role::Write))
     }
 
-    /// Returns the step before which the job has read all that it needs, and has written the least.
-    pub fn middle(&self) -> &JobStep {
-        let follows_read = |place: &&usize| {
+    /// Returns the places of the writes that follow a read of shared data.
+    pub fn writes_after_reads(&self) -> Vec<usize> {
+        let follows_read = |place: &usize| {
             let mut since_write =
-                self.steps[..**place].iter().rev().take_while(|it| it.role != Role::Write);
+                self.steps[..*place].iter().rev().take_while(|it| it.role != Role::Write);
             since_write.any(|it| it.role == Role::Read && it.is_shared)
         };
-        let writes = self.first_writes();
-        let place = writes.iter().rfind(follows_read).or(writes.last());
-        &self.steps[place.copied().unwrap_or_default()]
+        self.first_writes().into_iter().filter(follows_read).collect()
+    }
+
+    /// Returns the step before which the job has read all that it needs, and has written the least.
+    pub fn middle(&self) -> &JobStep {
+        let place = self.writes_after_reads().pop().or_else(|| self.first_writes().pop());
+        &self.steps[place.unwrap_or_default()]
     }
 }
 

@@ -298,12 +298,8 @@ impl Schedule<'_> {
         let of_search = self.active.filter(|_| self.is_of_search);
         view.processes.iter().all(|process| match (process, of_search) {
             (Process::Runs | Process::Restarts, _) => false,
-            // A new rival starts just after the faults.
-            (Process::Killed, Some(active)) if active.record.attempt.new_rival.is_some() => {
-                view.now > active.faults.over + SHORT_WAIT
-            }
             // A copy that a fault has killed starts again.
-            (_, Some(active)) => view.now > active.faults.over,
+            (_, Some(active)) => view.now > active.faults.over && active.faults.absences.is_empty(),
             (_, None) => *process == Process::Ended,
         })
     }

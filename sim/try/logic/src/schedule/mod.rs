@@ -18,6 +18,7 @@
 //!   paused_holder  when a holder with a token goes on
 //!   recovery       when the copies work as before
 //!   danger         finds a near miss, with `outdated` and `releases`
+//!   dead_holder    saves the polls through the lease of a crashed holder
 //! ending           when the run is over
 //! late             makes single messages late, and needs no job for that
 //! rounds/          plays the rounds of a plan, and needs no lock for that
@@ -26,6 +27,7 @@
 mod active;
 mod at_moments;
 mod danger;
+mod dead_holder;
 mod ending;
 mod handover;
 mod holds;

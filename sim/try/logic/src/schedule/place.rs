@@ -101,13 +101,10 @@ impl Place<'_> {
         };
         if let Some(rival_comes_at) = rival_comes_at {
             let crash = Action::Crash { node: self.rivals().next()? };
-            placed.over = placed.over.max(rival_comes_at);
             // The two ticks are a safety margin, so that the rival starts after that time.
-            placed.experiment.faults.push(fault(
-                moment.delay,
-                Some(rival_comes_at + 2 * TICK),
-                crash,
-            ));
+            let absence = rival_comes_at + 2 * TICK;
+            placed.over = placed.over.max(moment.delay + absence);
+            placed.experiment.faults.push(fault(moment.delay, Some(absence), crash));
         }
         Some(placed)
     }

@@ -16,6 +16,7 @@ use fencepost_world::words::count;
 
 use super::active::{Active, Turn};
 use super::at_moments::AtMoments;
+use super::dead_holder::pause_waiters;
 use super::ending::{Ending, Idle, Schedule};
 use super::holds::Holds;
 use super::in_holds::InHolds;
@@ -170,6 +171,9 @@ impl<'p> Scheduler<'p> {
                 has_changed = true;
             }
             let new = &view.steps[first_new_step..];
+            if let Some(active) = self.active.as_mut().filter(|_| series.saves_polls) {
+                has_changed |= pause_waiters(active, new, &self.made, &series.baseline, turn);
+            }
             let is_free = self.active.is_none();
             has_changed |= source.time_rivals(new, is_free, copies, view, turn.commands);
         }

@@ -40,25 +40,22 @@ pub struct Answer {
 }
 
 impl Answer {
-    /// The same as [`Self::of`] for a run of named faults that no search follows.
-    pub fn of_single_try(run: Arc<Judged>, settings: &Settings) -> Self {
-        let mut answer = Self::of(run, settings);
-        let Judged { log, findings } = &*answer.run;
+    /// Warns if a pass rests on one run of named faults.
+    pub(super) fn with_warning_of_single_try(mut self) -> Self {
+        let Judged { log, findings } = &*self.run;
         let named = log.plan.named();
         let made = log.made.iter().filter(|it| !it.is_repeated).count();
-        if !findings.has_failed && findings.doubts.is_empty() && (1..=named.len()).contains(&made) {
+        let is_pass = !findings.has_failed && self.doubts.is_empty();
+        if is_pass && self.extent.is_none() && (1..=named.len()).contains(&made) {
             let stronger = match log.span.time {
                 Time::Real if named.iter().all(|it| it.case().is_some()) => {
                     "`--time virtual` tries the other moments"
                 }
-                Time::Virtual if named.iter().all(|it| it.case().is_none()) => {
-                    "`--margins` in the place of `--faults` tries the other moments"
-                }
                 _ => "`--seeds 20` tries more moments",
             };
-            answer.warnings.push(format!("Each fault came only once. {stronger}."));
+            self.warnings.push(format!("Each fault came only once. {stronger}."));
         }
-        answer
+        self
     }
 
     /// Returns the answer that one run gives by itself.

@@ -106,21 +106,9 @@ pub fn with_wait(planned: &[Attempt], most: Duration, baseline: &Baseline) -> Ve
     let is_quick = |it: &Attempt| {
         it.row.act == Act::Failover || it.size.is_some_and(|size| size < baseline.hold + pause)
     };
-    let outages = planned.iter().filter(|it| {
-        it.hits_servers() && it.moment.is_central() && it.slow == Sum::default() && is_quick(it)
-    });
-    let slow = Sum { pause, ..Sum::default() };
-    let mut all = Vec::new();
-    for outage in outages.filter(|_| !pause.is_zero()) {
-        // An outage at the grant can end the job, if it asks the same server for more.
-        let write = moments_of(baseline, &outage.row).find(|it| it.is_before_write());
-        for moment in [&outage.moment].into_iter().chain(write) {
-            let attempt = Attempt { slow, moment: moment.clone(), ..outage.clone() };
-            if !all.contains(&attempt) {
-                all.push(attempt);
-            }
-        }
-    }
+    let outages =
+        planned.iter().filter(|it| it.hits_servers() && it.slow == Sum::default() && is_quick(it));
+    let mut all = with_slow_holder(outages, Sum { pause, ..Sum::default() }, baseline);
     // A failure without a second crash is easier to read.
     all.order_by_key(|it| it.new_rival.is_some());
     all
@@ -234,16 +222,17 @@ pub fn sums(limits: &Limits, most: Duration, baseline: &Baseline) -> Vec<Attempt
     paused.chain(cut_off.map(|it| Attempt { slow, ..it })).filter(can_show_more).collect()
 }
 
-/// Returns the attempts of a case again, with a holder that is as slow as the limits allow.
+/// Returns attempts again, with a holder that is slow at its write.
 /// A lock that is lost does harm only if the holder has not finished by then.
-pub fn with_slow_holder(rows: &[Row], limits: &Limits, baseline: &Baseline) -> Vec<Attempt> {
-    let [pause, late] =
-        [limits.sizes.pause, limits.sizes.late_write].map(Option::unwrap_or_default);
-    let slow = Sum { pause, late, ..Sum::default() };
+pub fn with_slow_holder<'a>(
+    planned: impl Iterator<Item = &'a Attempt>,
+    slow: Sum,
+    baseline: &Baseline,
+) -> Vec<Attempt> {
     if slow == Sum::default() {
         return Vec::new();
     }
-    let is_worth_repeating = |attempt: &Attempt| match attempt.row.act {
+    let is_worth_repeating = |attempt: &&Attempt| match attempt.row.act {
         Act::Reset => true,
         Act::LateWrite => false,
         _ => {
@@ -251,6 +240,16 @@ pub fn with_slow_holder(rows: &[Row], limits: &Limits, baseline: &Baseline) -> V
             attempt.moment.is_central() || kills_at_order
         }
     };
-    let all = attempts(rows, limits, baseline).into_iter().filter(is_worth_repeating);
-    all.map(|it| Attempt { slow, ..it }).collect()
+    let mut all = Vec::new();
+    for fault in planned.filter(is_worth_repeating) {
+        // An outage at the grant can end the job, if it asks the same server for more.
+        let write = moments_of(baseline, &fault.row).find(|it| it.is_before_write());
+        for moment in [&fault.moment].into_iter().chain(write.filter(|_| fault.hits_servers())) {
+            let attempt = Attempt { slow, moment: moment.clone(), ..fault.clone() };
+            if !all.contains(&attempt) {
+                all.push(attempt);
+            }
+        }
+    }
+    all
 }

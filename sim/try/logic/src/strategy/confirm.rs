@@ -17,7 +17,7 @@ use crate::checkers::collision::{Collision, Mistake, Pair, commits, pairs};
 use crate::log::Log;
 use crate::plan::Plan;
 use crate::settings::Settings;
-use crate::time::{TICK, Time};
+use crate::time::TICK;
 
 /// Returns the requests that have caused an oversale, a failed `--verify` or a stuck lock.
 /// `None` if the run has no such failure, or if its cause is not found.
@@ -49,9 +49,7 @@ pub fn collision(
     if let Some(pair) = only_suspect(&suspects, log) {
         return Some(Collision::of_pair(pair, settings, log));
     }
-    // Only virtual time repeats a run, and only if it begins with the same data.
-    let repeats = log.span.time == Time::Virtual && (settings.has_setup || !log.host.leaves_data());
-    if !repeats {
+    if !log.can_be_repeated(settings) {
         return None;
     }
     runner.announce("`--verify` has failed; looking for the two jobs");

@@ -31,6 +31,10 @@ pub fn confirm_pass(
     named: &Plan,
     mut pass: Answer,
 ) -> Result<Answer, RunError> {
+    let is_pass = !pass.run.findings.has_failed && pass.doubts.is_empty();
+    if !is_pass || named.named().is_empty() || !calm.can_be_repeated(runner.settings()) {
+        return Ok(pass);
+    }
     // A dead master stays dead, so it dies once and last.
     let (deaths, others): (Vec<_>, Vec<_>) = named.named().iter().partition(|it| it.kills_master());
     let faults = Faults::InHolds([others.repeat(STRIKES), deaths].concat());
@@ -47,10 +51,14 @@ pub fn confirm_pass(
         let faults = found.all.iter().map(|it| it.faults).sum();
         if faults == 0 {
             pass.gap = Some("faults while all copies run freely: fencepost saw no holder to hit");
-        } else if let Some(extent) = &mut pass.extent {
-            let faults = count(faults, "fault", "faults");
-            *extent += &format!("; then {faults} while all copies ran freely");
+        } else {
+            let extent = pass.extent.get_or_insert_with(|| "the faults in a row".to_owned());
+            *extent +=
+                &format!("; then {} while all copies ran freely", count(faults, "fault", "faults"));
         }
+        pass.doubts.extend(
+            found.all.into_iter().find(|it| it.is_excused).into_iter().flat_map(|it| it.doubts),
+        );
     }
     pass.doubts.extend(runner.is_stopped().then(|| broken_off("")));
     Ok(pass)

@@ -87,16 +87,13 @@ impl Found {
 fn reachable_steps<'l>(settings: &Settings, log: &'l Log, is_role: bool) -> Vec<&'l Step> {
     let alone_from = alone_from(log);
     let is_of_first_term = |step: &Step| step.grants <= 1 && step.kind.state != State::Idle;
-    let is_of_work = |step: &Step| !step.kind.request.opens_connection && step.at < alone_from;
-    // The last copy may wait for the session of one that has ended. It then has no rival.
-    let waits_alone = |step: &Step| step.kind.is_queued && step.at > alone_from;
     // A leader resigns only when nothing is left to do.
     log.steps
         .iter()
         .take_while(|it| !is_role || it.kind.phase != Phase::Done)
         .filter(|it| !is_role || is_of_first_term(it))
-        .filter(|it| settings.servers.real.is_empty() || is_of_work(it))
-        .filter(|it| !waits_alone(it))
+        .filter(|it| settings.servers.real.is_empty() || !it.kind.request.opens_connection)
+        .filter(|it| it.at <= alone_from)
         .collect()
 }
 

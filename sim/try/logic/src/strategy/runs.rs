@@ -17,7 +17,7 @@ use super::near_misses;
 use super::progress::Progress;
 use super::results::{CaseResults, FaultResult, doubt_of};
 use super::runner::{Judged, RunError, Runner, run_unless_stopped};
-use crate::checkers::{VERIFY, restarted};
+use crate::checkers::{VERIFY, restarted, without_failure_of_model};
 use crate::log::{Log, NearMiss};
 use crate::plan::{Arrival, Attempt, Baseline, Faults, Plan, Series};
 use crate::time::TICK;
@@ -201,12 +201,22 @@ impl Runs<'_> {
             times_rivals: setup.times_rivals,
             shift: setup.shift,
             ends_at_loss: self.is_whole,
+            saves_polls: false,
         };
+        let plan = |it| Plan { stock: setup.stock, ..self.first.with(Faults::AtMoments(it)) };
+        // `--margins` measures each wait, and a bisection needs the same run each time.
+        let saves_polls = !self.is_whole && most.is_none();
+        let quick = plan(Series { saves_polls, ..series.clone() });
         self.case.runs += 1;
-        run_unless_stopped(
-            self.runner,
-            &Plan { stock: setup.stock, ..self.first.with(Faults::AtMoments(series)) },
-        )
+        let Some(mut run) = run_unless_stopped(self.runner, &quick)? else { return Ok(None) };
+        if may_be_due_to_pauses(&run) {
+            self.case.runs += 1;
+            return run_unless_stopped(self.runner, &plan(series));
+        }
+        if let Faults::AtMoments(series) = &mut run.log.plan.faults {
+            series.saves_polls = false;
+        }
+        Ok(Some(run))
     }
 
     /// `--verify` judges only the end of a run. If it fails, this returns the shortest beginning of
@@ -270,6 +280,13 @@ impl Runs<'_> {
             if is_inconclusive {
                 result.doubt = doubt_of(record, settings, &run.log);
             }
+            // Other searches end at their failure, and their report has this doubt.
+            if let Some(mut it) = without_failure_of_model(&run.findings, &run.log)
+                && self.is_whole
+            {
+                let (kinds, doubt) = (BTreeSet::new(), it.doubts.pop());
+                result = FaultResult { kinds, has_failed: false, detail: None, doubt, ..result };
+            }
             result.run = (!self.is_whole && !result.kinds.is_empty()).then(|| run.clone());
             let has_lost = result.has_lost_data();
             if record.has_target() || !result.kinds.is_empty() {
@@ -282,6 +299,16 @@ impl Runs<'_> {
         }
         done
     }
+}
+
+/// Whether a run has paused the rivals of a dead holder, and has not simply passed.
+/// Those pauses are beyond the user's limits, so no report may rest on them.
+fn may_be_due_to_pauses(Judged { log, findings }: &Judged) -> bool {
+    let mut since_pause = log.made.iter().skip_while(|it| it.paused_waiters.is_empty());
+    let has_remarks = !findings.verdict.violations.is_empty() || restarted(log).is_some();
+    since_pause.any(|it| {
+        has_remarks || it.has_blocked() || it.aftermath.near_miss.is_some_and(NearMiss::needs_rival)
+    })
 }
 
 /// Whether a list of attempts ends with these results. A failure of the level `enough` ends it.

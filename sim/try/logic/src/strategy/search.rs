@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use fencepost_product::{Group, Row, Sizes};
 use fencepost_search::table::{self, ALL_LIMITS, CUT, EVERYDAY, LATE_WRITE, PAUSE};
-use fencepost_search::{Goal, Limits, State, is_of_clock};
+use fencepost_search::{Goal, Limits, State, Sum, is_of_clock};
 use fencepost_world::judge::{Level, ViolationKind};
 
 use super::late::LateResults;
@@ -328,10 +328,14 @@ impl<'s> Search<'s> {
             return Vec::new();
         }
         let mut attempts = cases::sums(&self.limits, Duration::MAX, &self.baseline);
+        let sizes = self.limits.sizes;
+        let [pause, late] = [sizes.pause, sizes.late_write].map(Option::unwrap_or_default);
+        let slow = Sum { pause, late, ..Sum::default() };
         for rows in
             by_name.iter().filter(|it| !table::has_margin(&it[0]) && is_harmless(it[0].name))
         {
-            attempts.extend(cases::with_slow_holder(rows, &self.limits, &self.baseline));
+            let planned = cases::attempts(rows, &self.limits, &self.baseline);
+            attempts.extend(cases::with_slow_holder(planned.iter(), slow, &self.baseline));
         }
         attempts
     }

@@ -12,7 +12,7 @@ use fencepost_world::judge::ViolationKind;
 
 use super::runner::{self, Judged, RunError, Runner, each};
 use super::shrink::shrink;
-use crate::checkers::Doubt;
+use crate::checkers::{Doubt, without_failure_of_model};
 use crate::log::End;
 use crate::plan::Plan;
 use crate::time::Time;
@@ -22,6 +22,8 @@ pub struct Seed {
     pub seed: u64,
     pub kinds: BTreeSet<ViolationKind>,
     pub has_failed: bool,
+    /// Whether a doubt stands for a failure that the simulated servers may have caused.
+    pub is_excused: bool,
     pub doubts: Vec<Doubt>,
     pub warnings: Vec<String>,
     /// Whether the run had virtual or real time, and why.
@@ -33,10 +35,13 @@ pub struct Seed {
 impl Seed {
     /// `None` for a run that the user has broken off.
     fn of(Judged { log, findings }: &Judged) -> Option<Self> {
+        let excused = without_failure_of_model(findings, log);
+        let findings = excused.as_ref().unwrap_or(findings);
         (log.span.end != End::Interrupted).then(|| Self {
             seed: log.plan.seed,
             kinds: findings.verdict.kinds(),
             has_failed: findings.has_failed,
+            is_excused: excused.is_some(),
             doubts: findings.doubts.clone(),
             warnings: findings.warnings.clone(),
             time: (log.span.time, log.host.time_reason.clone()),
@@ -61,7 +66,9 @@ pub fn seeds(
 ) -> Result<Seeds, RunError> {
     let count = seeds.end - seeds.start;
     let plan = &Plan { reading: first.log.plan.reading.clone(), ..plan.clone() };
-    let first_failure = std::sync::Mutex::new(first.findings.has_failed.then(|| first.clone()));
+    let of_first = Seed::of(&first);
+    let has_failed = of_first.as_ref().map_or(first.findings.has_failed, |it| it.has_failed);
+    let first_failure = std::sync::Mutex::new(has_failed.then_some(first));
     let failure = || first_failure.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
     let others = each(runner, usize::try_from(count - 1).unwrap_or(usize::MAX), |runner, task| {
         // Task 0 has the second seed.
@@ -81,6 +88,6 @@ pub fn seeds(
         let least_faults = 0;
         shrink(runner, run, level, &[], least_faults)
     });
-    let all = [Seed::of(&first)].into_iter().chain(others).flatten().collect();
+    let all = [of_first].into_iter().chain(others).flatten().collect();
     Ok(Seeds { all, failure: failure.transpose()? })
 }

@@ -179,7 +179,11 @@ pub fn verdict(
     }
     answer.has_lost_lock = after.lost_lock.is_some();
     answer.warnings.extend(after.lost_lock.into_iter().chain(after.warnings));
-    if matches!(scope, Scope::Cases(_)) && !named.is_empty() && answer.doubts.is_empty() {
+    if matches!(scope, Scope::Cases(_)) {
+        if !has_only_named {
+            answer.gap =
+                Some("runs in which no copy is held back, for the faults that `--seeds` lacks");
+        }
         return confirm_pass(runner, calm, then, answer);
     }
     Ok(answer)
@@ -188,7 +192,13 @@ pub fn verdict(
 /// Makes each named fault once.
 fn single_try(runner: &dyn Runner, first: &Judged, named: &Plan) -> Result<Answer, RunError> {
     let run = run_named(runner, first, named)?;
-    Ok(Answer::of_single_try(run, runner.settings()))
+    after_single_try(runner, &run)
+}
+
+fn after_single_try(runner: &dyn Runner, run: &Arc<Judged>) -> Result<Answer, RunError> {
+    let plan = Plan { is_for_rounds: false, ..run.log.plan.clone() };
+    let answer = confirm_pass(runner, &run.log, &plan, Answer::of(run.clone(), runner.settings()))?;
+    Ok(answer.with_warning_of_single_try())
 }
 
 fn run_named(runner: &dyn Runner, first: &Judged, named: &Plan) -> Result<Arc<Judged>, RunError> {
@@ -317,7 +327,7 @@ pub fn after_named(
     let hits_copy = || !Wanted::of_named(plan.named()).rows.is_empty();
     let can_have_rounds = || run.log.shows_data() && hits_copy();
     if run.findings.has_failed || runner.is_stopped() || !can_have_rounds() {
-        return Ok(Answer::of_single_try(run, settings));
+        return after_single_try(runner, &run);
     }
     let calm = first_plan(&plan.with(Faults::None));
     let first = match run.log.lacks_holds() {

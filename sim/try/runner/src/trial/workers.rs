@@ -152,6 +152,8 @@ impl Workers<'_> {
         assumed: &Assumed,
         only: &[String],
     ) -> Result<Margins, TrialError> {
+        let first = &mut first.clone();
+        self.trials.excuse(first);
         let found = strategy::margins(self, &first.run, assumed.for_search(), only).map_err(own)?;
         Ok(Margins::of(found, first, assumed))
     }

@@ -283,8 +283,16 @@ pub fn asks_beside_holder(copy: usize, log: &Log) -> bool {
     let roles = log.roles();
     // Each lock that the copy has, whether it was refused since, and whether a write has followed.
     let mut held = Vec::new();
-    for exchange in log.traffic.exchanges.iter().filter(|it| it.copy == copy && !it.lacks_script())
-    {
+    let own = log.traffic.exchanges.iter().filter(|it| it.copy == copy && !it.lacks_script());
+    let own = Vec::from_iter(own);
+    // One job can win a vote although a server still has its key from an earlier try.
+    let votes = own
+        .chunk_by(|one, next| one.request.text == next.request.text && one.server != next.server);
+    let counted = votes.flat_map(|vote| {
+        let is_granted = vote.iter().any(|it| it.is_granted());
+        vote.iter().filter(move |it| it.is_granted() == is_granted)
+    });
+    for exchange in counted {
         let role = roles.of(&exchange.request);
         if role == Role::Write {
             held.iter_mut().for_each(|(_, is_refused, has_written)| *has_written = *is_refused);

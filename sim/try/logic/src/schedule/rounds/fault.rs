@@ -22,16 +22,14 @@ use tracing::debug;
 use super::detour::Detour;
 use super::outage::{Outage, time_to_settle};
 use super::service::Supply;
-use super::turn::{Pair, Turn};
+use super::turn::{LAST_CALL, Pair, Turn};
 use crate::bounds::GRACE;
 use crate::log::{Exchange, Job, Played};
 use crate::plan::{Order, Prelude, Role, Round, Workload};
 use crate::schedule::injected::COPY_RESTARTS_AFTER;
-use crate::schedule::view::{Command, ORDER, Process};
+use crate::schedule::view::{Command, ORDER, Process, Unsent};
 use crate::time::OPEN;
 
-/// The last rival comes this long before the end of a delay, when the least of a lease is left.
-pub const LAST_CALL: Duration = Duration::from_millis(50);
 /// A job mostly tries again within this time after an error.
 const BACKOFF: Duration = Duration::from_secs(5);
 
@@ -137,12 +135,6 @@ impl Faults {
         }
     }
 
-    /// A rival that met a quick restart might not ask again while the job waits.
-    pub fn are_servers_back(round: &Round, played: &Played, turn: &mut Turn<'_>) -> bool {
-        !round.is_quick_restart(turn.plan.longest_stop)
-            || turn.is_past(played.began + round.size + LAST_CALL)
-    }
-
     /// Stops a job that goes on to its write after a reset. Returns whether its rival may begin.
     /// A refused worker may not ask again for long, so it waits for that moment.
     pub fn follow_retry(
@@ -172,14 +164,9 @@ impl Faults {
         played: &mut Played,
         turn: &mut Turn<'_>,
     ) -> bool {
-        if round.order == Order::RivalReads {
-            // The rival stays in the middle of its work until the job is done.
-            let middle = &turn.kind(round).middle().id;
-            for next in
-                turn.next.iter().filter(|it| it.unsent.copy != played.copy && it.step == *middle)
-            {
-                turn.hold_copy(next.unsent, turn.plan.longest_stop);
-            }
+        // The rival stays in the middle of its work until the job is done.
+        for rival in rivals_at_stop(round, played, turn) {
+            turn.hold_copy(rival, turn.plan.longest_stop);
         }
         while let Some(&(effect, length)) = self.effects.front() {
             if self.since.is_none() {
@@ -438,8 +425,9 @@ impl Faults {
     fn awaits_rival(&self, round: &Round, pair: &Pair, played: &Played, turn: &Turn<'_>) -> bool {
         let is_blocked =
             !round.is_sum() && pair.rivals.iter().any(|it| is_write_blocked(*it, turn));
-        let has_read =
-            round.order == Order::RivalReads && self.is_rival_in_middle(round, played, turn);
+        let has_read = rivals_at_stop(round, played, turn).any(|rival| {
+            turn.jobs().open_job(rival.copy).is_none_or(|it| played.may_be_on_item(it))
+        });
         !(self.has_rival_worked(round, played, turn) || is_blocked || has_read)
     }
 
@@ -462,15 +450,6 @@ impl Faults {
             .filter(|job| job.copy != self.hit.copy && !is_in_way(job) && is_rival(job))
             .count()
             >= needed
-    }
-
-    fn is_rival_in_middle(&self, round: &Round, played: &Played, turn: &Turn<'_>) -> bool {
-        turn.next.iter().any(|next| {
-            let copy = next.unsent.copy;
-            copy != self.hit.copy
-                && next.step == turn.kind(round).middle().id
-                && turn.jobs().open_job(copy).is_none_or(|it| played.may_be_on_item(it))
-        })
     }
 
     /// A write takes no virtual time, so no signal handler could run while the job still writes.
@@ -532,6 +511,17 @@ impl Faults {
             _ => {}
         }
     }
+}
+
+/// Returns the requests with which rivals have come to [`Round::rival_stop`].
+fn rivals_at_stop<'t>(
+    round: &Round,
+    &Played { copy, .. }: &Played,
+    turn: &Turn<'t>,
+) -> impl Iterator<Item = &'t Unsent> + use<'t> {
+    let stop = round.rival_stop(turn.kind(round));
+    let all = turn.next.iter().filter(move |it| it.unsent.copy != copy && Some(&it.step) == stop);
+    all.map(|it| it.unsent)
 }
 
 /// Returns the effect of a round's row, and its longest time. A job needs `rest` to end.

@@ -15,7 +15,7 @@ use fencepost_search::{ELECTION, Placed, Scene, fault, is_cut};
 use fencepost_world::SimTime;
 use fencepost_world::history::FaultId;
 
-use super::turn::Turn;
+use super::turn::{LAST_CALL, Turn};
 use crate::bounds::RECOVERY;
 use crate::plan::{Moment, Prelude, Role, Round};
 use crate::time::{OPEN, TICK};
@@ -30,6 +30,7 @@ pub struct Outage {
     pub master: Option<String>,
     /// The faults that do not end by themselves.
     pub open: Vec<FaultId>,
+    has_struck: bool,
 }
 
 impl Outage {
@@ -37,8 +38,15 @@ impl Outage {
     pub fn new(round: &Round, victim: usize, turn: &mut Turn<'_>) -> Self {
         let now = turn.now;
         let master = master(victim, turn);
-        let mut outage =
-            Self { victim, began: now, back: now, over: now, master, open: Vec::new() };
+        let mut outage = Self {
+            victim,
+            began: now,
+            back: now,
+            over: now,
+            master,
+            open: Vec::new(),
+            has_struck: false,
+        };
         let facts = &turn.settings.servers.facts;
         match round.prelude {
             Prelude::None => {}
@@ -79,8 +87,11 @@ impl Outage {
         turn.commands.begin(fault(Duration::ZERO, None, Action::DropConnection(groups)));
     }
 
-    /// Begins the faults at the step of the job.
+    /// Begins the faults at the step of the job, unless they have come earlier in its work.
     pub fn strike(&mut self, round: &Round, turn: &mut Turn<'_>) {
+        if std::mem::replace(&mut self.has_struck, true) {
+            return;
+        }
         match round.prelude {
             Prelude::None | Prelude::MinorityDown => {
                 self.heal(turn);
@@ -146,6 +157,16 @@ impl Outage {
             let id = turn.commands.begin(Fault { length, ..one });
             self.open.extend(is_open.then_some(id));
         }
+    }
+}
+
+/// Returns how long after the strike the rival starts.
+/// One that met a quick restart might not ask again while the job waits.
+pub fn time_until_back(round: &Round, turn: &Turn<'_>) -> Duration {
+    if round.is_quick_restart(turn.plan.longest_stop) {
+        round.size + LAST_CALL
+    } else {
+        Duration::ZERO
     }
 }
 

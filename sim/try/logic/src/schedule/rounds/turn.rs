@@ -14,6 +14,8 @@ use crate::plan::{Fleet, Item, JobKind, Round, Rounds, StepId};
 use crate::schedule::view::{Commands, Process, Unsent, View};
 use crate::settings::Settings;
 
+/// The last rival comes this long before the end of a delay, when the least of a lease is left.
+pub const LAST_CALL: Duration = Duration::from_millis(50);
 /// Two jobs that go abreast wait for each other's next request for this long.
 const IN_STEP: Duration = Duration::from_millis(20);
 

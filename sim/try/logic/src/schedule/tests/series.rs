@@ -381,3 +381,23 @@ fn a_leader_that_keeps_its_lock_from_a_standby_and_leaves_its_work_undone_has_st
         );
     }
 }
+
+#[test]
+fn rivals_poll_through_the_whole_lease_of_only_the_first_dead_holder() {
+    let pauses = |saves_polls| {
+        let crash = attempt(HOLDER_KILLED, 0, AT_ORDER);
+        let baseline = Baseline { are_grants_seen: true, ..baseline() };
+        let baseline = with(baseline, |it| it.facts.stuck_after = ms(90_000));
+        let all = Series { saves_polls, ..series(&[crash.clone(), crash], baseline) };
+        let mut stage = Stage::of(settings(), plan(Faults::AtMoments(all)));
+        stage.record.lock.expiry = crate::lease::Expiry::After(ms(60_000));
+        let crash = |at| format!("{at} 1 acquired / {at}.3 1 before POST /order / {at}.3 1 dies");
+        let mut stage = stage.play(&crash(0)).play("1 2 SET / 5 2 SET");
+        stage.record.processes[0] = crate::schedule::Process::Runs;
+        let stage = stage.play("60 2 acquired / 60.1 2 released / 61 2 acquired / 61.1 2 released");
+        let commands = stage.play(&crash(62)).play("63 2 SET / 67 2 SET / 68 2 SET").commands;
+        Vec::from_iter(commands.into_iter().filter(|it| it.contains("Pause")))
+    };
+    assert_eq!(pauses(true), ["67 Pause buyer-2 for 53"]);
+    assert!(pauses(false).is_empty());
+}

@@ -52,11 +52,11 @@ impl List<'_> {
         if row.act == Act::Lag {
             return vec![Round { prelude: Prelude::Lag, ..at_grant.unwrap_or(middle) }];
         }
-        let early = Round { order: Order::RivalReads, ..middle.clone() };
+        let early = self.after_each_read(&middle);
         let meetings = |prelude| {
             let writes = self.steps(|it| self.is_decisive(it));
             let all = self.at(row, size, Phase::BeforeSending, writes).into_iter();
-            all.chain([early.clone()]).map(move |it| Round { prelude, ..it })
+            all.chain(early.clone()).map(move |it| Round { prelude, ..it })
         };
         let is_short = !size.is_zero() && size < EVERYDAY;
         let has_votes = facts.has(Need::IndependentServers) && facts.servers.len() > 2;
@@ -82,13 +82,26 @@ impl List<'_> {
         if is_short && !has_votes {
             all.extend(meetings(Prelude::None));
         } else if row.act == Act::CutWithClient {
-            all.extend([early.clone(), Round { order: Order::RivalGoesOn, ..middle }]);
+            all.extend(early.clone());
+            all.push(Round { order: Order::RivalGoesOn, ..middle });
         } else {
             all.push(middle);
         }
         // Long work gives a rival more time than the job's wait does.
         all.extend(at_grant.filter(|_| self.kind.length > EVERYDAY));
         all
+    }
+
+    /// Lets the job write after each read of its rival. A job does not wait for all the long work
+    /// of a rival, so only this shows a read that comes before its fencing token.
+    fn after_each_read(&self, round: &Round) -> Vec<Round> {
+        let mut earlier = self.kind.writes_after_reads();
+        earlier.pop();
+        earlier.retain(|it| self.kind.steps[*it].id.nth == 0);
+        let stops = [None].into_iter().chain(earlier.into_iter().map(Some));
+        stops
+            .map(|rival_step| Round { order: Order::RivalReads, rival_step, ..round.clone() })
+            .collect()
     }
 
     /// Returns the rounds in which the request for the lock, its release or an answer is on its way.

@@ -21,9 +21,7 @@ use super::list::{Wanted, is_rare};
 use super::outages::time_to_rival;
 use super::{fit, measure};
 use crate::checkers::collision::Fencing;
-use crate::checkers::{
-    Doubt, Probed, doubt, has_rival_got_less, probed, repeated_number, restarted, unreleased_lock,
-};
+use crate::checkers::{Doubt, Probed, Setback, doubt, probed, restarted, unreleased_lock};
 use crate::lease::LONGEST_LEASE;
 use crate::log::{End, Log, Missed, Played};
 use crate::plan::{Faults, Fleet, JobKind, Plan, Reading, Role, Round, Rounds, Workload};
@@ -43,11 +41,6 @@ pub enum Survey<'r> {
     Ready(Box<Player<'r>>),
 }
 
-/// Returns a warning about a round that has passed.
-type Warning = fn(&Played, &Log, &Rounds) -> Option<String>;
-
-const WARNINGS: [Warning; 3] = [unreleased_lock, repeated_number, |_, log, _| restarted(log)];
-
 pub struct Player<'r> {
     runner: &'r dyn Runner,
     plan: Plan,
@@ -62,8 +55,8 @@ pub struct Player<'r> {
     servers: Servers,
     /// The least [`time_to_rival`] so far, with the name of its outage.
     nearest_rival: Option<(Duration, &'static str)>,
-    /// The first result of each of [`WARNINGS`].
-    warnings: [Option<String>; WARNINGS.len()],
+    /// The first warning of each kind about a round that has passed.
+    warnings: [Option<String>; 3],
     /// See [`fit::unrivalled_job`].
     unrivalled: Option<String>,
     /// The results by the name of their fault.
@@ -202,8 +195,8 @@ impl<'r> Player<'r> {
     pub fn lost_lock(&self) -> Option<String> {
         let (time, outage) = self.nearest_rival.filter(|(time, _)| !time.is_zero())?;
         Some(format!(
-            "The servers lost a held lock through {outage}. The quickest rival got it {} later, when the job was over. \
-             With longer work or a quicker rival, two jobs would overlap, and lose data unless the store checks a token.",
+            "The servers lost a held lock through {outage}. A rival got it {} later, when the job was over. \
+             With a quicker rival or a slower write, that loses data unless the store checks a token in the read and in the write.",
             size_in_words(time)
         ))
     }
@@ -336,6 +329,8 @@ impl<'r> Player<'r> {
         let settings = self.runner.settings();
         let log = &run.log;
         let violations = &run.findings.verdict.violations;
+        let has_outage = rounds.list.iter().any(Round::is_outage);
+        let setbacks = if has_outage { Setback::all(log) } else { Vec::new() };
         let mut done = BTreeSet::new();
         for (place, played) in log.rounds.played.iter().enumerate() {
             let round = &rounds.list[played.entry];
@@ -349,14 +344,28 @@ impl<'r> Player<'r> {
                 Probed::Stuck(..) => settings.accepts(ViolationKind::StuckLock),
                 Probed::Unknown => false,
             };
+            let time = time_to_rival(played, log, rounds);
+            let setback = setbacks.iter().find(|it| round.is_outage() && it.is_in(played));
+            // Earlier rounds change which job gets the last piece of a shared stock, and whether a
+            // counter that begins anew repeats the job's token.
+            let needs_fresh_data = round.is_for_shared_piece()
+                || time == Some(Duration::ZERO) && setback.is_some_and(Setback::is_lower);
             let counts = is_judged
-                && (place == 0 || !needs_fresh_data(played, log, rounds))
+                && (place == 0 || !needs_fresh_data)
                 && played.has_met(round, &log.rounds.jobs, &rounds.workload);
             if counts && done.insert(played.entry) {
-                let time = time_to_rival(played, log, rounds).map(|it| (it, round.row.in_words));
-                self.nearest_rival = self.nearest_rival.into_iter().chain(time).min();
-                for (first, find) in self.warnings.iter_mut().zip(WARNINGS) {
-                    *first = first.take().or_else(|| find(played, log, rounds));
+                // An overlap early in a long job does not show what one at its write would do.
+                let is_at_write = round.step == rounds.workload.kinds[round.kind].middle().id;
+                let time = time.filter(|it| is_at_write || !it.is_zero());
+                let rival = time.map(|it| (it, round.row.in_words));
+                self.nearest_rival = self.nearest_rival.into_iter().chain(rival).min();
+                let new = [
+                    unreleased_lock(played, log, rounds),
+                    setback.map(Setback::warning),
+                    restarted(log),
+                ];
+                for (first, new) in self.warnings.iter_mut().zip(new) {
+                    *first = first.take().or(new);
                 }
                 // A report may show this run for its accepted violations.
                 let has_only_accepted = !accepted.is_empty() && !run.findings.has_failed;
@@ -479,14 +488,6 @@ impl<'r> Player<'r> {
             }),
         }
     }
-}
-
-/// Whether earlier rounds may have hidden the failure of this one. They change which job gets the
-/// last piece of a shared stock, and whether a counter that begins anew repeats the job's token.
-fn needs_fresh_data(played: &Played, log: &Log, rounds: &Rounds) -> bool {
-    let has_overlap = || time_to_rival(played, log, rounds) == Some(Duration::ZERO);
-    rounds.list[played.entry].is_for_shared_piece()
-        || has_overlap() && has_rival_got_less(played, log, rounds)
 }
 
 fn lacks_fresh_request(played: &Played, log: &Log) -> bool {

@@ -384,12 +384,16 @@ fn a_fix_that_changes_the_writes_of_an_order_does_not_get_a_saved_plan_stuck() {
 }
 
 #[test]
-fn a_pass_after_a_single_try_names_a_stronger_command() {
-    let settings = with(crate::testing::settings(), |it| it.accept = vec![TwoHolders, StaleWrite]);
-    let mut once = run(&FENCED.runner(), &named(&[Named::Pause])).unwrap();
-    once.findings = crate::checkers::check(&settings, &once.log);
-    let warnings = Answer::of_single_try(Arc::new(once), &settings).warnings;
-    assert!(warnings.iter().any(|it| it.contains("only once. `--margins`")), "{warnings:?}");
+fn free_runs_follow_a_single_try_unless_nothing_resets_the_data() {
+    let runner = with(FENCED.runner(), |it| it.settings.accept = vec![TwoHolders, StaleWrite]);
+    for leaves_data in [false, true] {
+        let mut once = run(&runner, &named(&[Named::Pause])).unwrap();
+        once.log.host.shares_data = leaves_data;
+        let answer =
+            crate::strategy::after_named(&runner, Arc::new(once), everyday(), false).unwrap();
+        assert_eq!(answer.warnings.iter().any(|it| it.contains("only once")), leaves_data);
+        assert_eq!(runner.plans.take().iter().any(|it| it.is_free_run()), !leaves_data);
+    }
 }
 
 #[test]

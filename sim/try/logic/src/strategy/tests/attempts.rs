@@ -260,12 +260,17 @@ fn two_limits_add_up_with_a_pause_or_a_cut_first_and_the_others_at_the_write() {
 
 #[test]
 fn a_case_comes_again_with_a_holder_that_is_as_slow_as_the_limits_allow() {
-    let all = cases::with_slow_holder(&[KILLED], &limits(500, 0, 0), &on_redis());
+    let planned = cases::attempts(&[KILLED], &limits(0, 0, 0), &on_redis());
+    let slow = |pause| {
+        let slow = fencepost_search::Sum { pause, ..Default::default() };
+        cases::with_slow_holder(planned.iter(), slow, &on_redis())
+    };
+    let all = slow(ms(500));
     assert_eq!(
         listed(&all, |it| it.slow.pause == ms(500) && it.new_rival.is_none()),
-        ["0.1 acquired", "5 acquired"]
+        ["0.1 acquired", "0.1 before POST /order", "5 acquired", "5 before POST /order"]
     );
-    assert_eq!(cases::with_slow_holder(&[KILLED], &limits(0, 500, 0), &on_redis()), []);
+    assert_eq!(slow(ms(0)), []);
 }
 
 #[test]

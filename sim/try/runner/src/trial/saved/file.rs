@@ -194,6 +194,7 @@ pub fn read(text: &str, version: Option<&str>) -> Result<SavedPlan, String> {
             times_rivals: run.holds_rivals_back,
             shift: run.shifts_servers,
             ends_at_loss: run.ends_at_loss,
+            saves_polls: false,
             ..Series::default()
         })
     };

@@ -26,6 +26,7 @@ impl State {
         if !fleet.is_service {
             self.feed(turn);
         }
+        self.strike_early(&mut current, turn);
         current.start_rival_if_due(turn);
         if current.awaits_slow_rival(turn) {
             return Stage::Approach(current);

@@ -9,6 +9,7 @@
 
 mod approach;
 mod ending;
+mod late_rival;
 mod line_up;
 mod prelude;
 
@@ -20,14 +21,14 @@ use fencepost_search::table::NO_ANSWER;
 use fencepost_world::SimTime;
 use tracing::debug;
 
-use self::prelude::Pace;
+use self::late_rival::Aim;
 use super::current::Current;
-use super::fault::{Faults, LAST_CALL};
-use super::outage::time_to_settle;
+use super::fault::Faults;
+use super::outage::{time_to_settle, time_until_back};
 use super::pace::Rests;
 use super::probe::Probe;
 use super::service::Kept;
-use super::turn::{Next, Turn, Waits};
+use super::turn::{LAST_CALL, Next, Turn, Waits};
 use crate::bounds::LEAST_STUCK;
 use crate::lease::LONGEST_LEASE;
 use crate::log::{End, NextStep, Played, RoundsRecord};
@@ -82,7 +83,8 @@ struct State {
     fed: SimTime,
     /// When the master that has died in the last round has caught up.
     settled: SimTime,
-    pace: Option<Pace>,
+    /// The key is the place of a round.
+    aims: VecMap<usize, Aim>,
     /// For the workers that are still refused after the last round.
     rests: Rests,
 }
@@ -102,7 +104,7 @@ impl<'p> InRounds<'p> {
             restarts: 0,
             fed: SimTime::ZERO,
             settled: SimTime::ZERO,
-            pace: None,
+            aims: VecMap::new(),
             rests: Rests::default(),
         };
         Self {
@@ -266,7 +268,7 @@ impl State {
         // The probe brings the rival of a crash.
         let has_rival = !round.hits_copy_with(Act::Kill) && !turn.plan.is_control;
         if has_rival
-            && Faults::are_servers_back(round, &played, turn)
+            && turn.is_past(played.began + time_until_back(round, turn))
             && faults.follow_retry(round, &current.pair, &played, turn)
         {
             current.let_rival_begin(turn);
@@ -283,7 +285,6 @@ impl State {
         if !are_faults_over || is_worker_stopped {
             return Stage::Fault(current, played, faults);
         }
-        self.aim_again(&current, &mut played, turn);
         let is_last_round = self.due.len() == 1;
         if turn.plan.is_control && turn.fleet(round).is_service && is_last_round {
             // A sale or a login may end while a probe waits for a lease.
@@ -347,6 +348,7 @@ impl State {
             turn.record.played.last().is_none_or(|it| it.ended <= played.began),
             "one round at a time"
         );
+        self.aim_again(&current, &mut played, turn);
         let has_met = played.has_met(round, turn.jobs(), &turn.plan.workload);
         debug!(
             at = %turn.now,

@@ -2,31 +2,19 @@
 //!
 //! A planned failover leaves two masters for 10 s. The job begins in that time on its old
 //! connection, and its rival connects anew.
-//!
-//! A rival behind a partition may wait for several time-outs, and come too late. The round then
-//! comes again, and that rival starts so much earlier.
 
 use std::time::Duration;
 
 use fencepost_product::Act;
 use fencepost_search::ELECTION;
 use fencepost_search::table::EVERYDAY;
-use fencepost_world::SimTime;
 
+use super::late_rival::Aim;
 use super::{Stage, State};
-use crate::log::Played;
 use crate::plan::{Prelude, Round};
 use crate::schedule::rounds::current::Current;
 use crate::schedule::rounds::fault::Hit;
 use crate::schedule::rounds::turn::Turn;
-
-/// How long the two jobs of a round have needed on their sides of an outage.
-#[derive(Clone, Copy)]
-pub struct Pace {
-    entry: usize,
-    job_to_step: Duration,
-    rival_to_data: Duration,
-}
 
 impl State {
     /// Whether a copy has yet to connect to the present master. It gets two jobs for that.
@@ -77,13 +65,14 @@ impl State {
             }
         }
         if current.job_starts.is_none() {
-            let pace = self.pace.filter(|it| it.entry == current.entry);
-            let lead = pace.map(|it| it.rival_to_data.saturating_sub(it.job_to_step));
-            current.job_starts = Some(turn.now + lead.unwrap_or_default());
-            // The rival shall come early in the job's wait.
-            let early = turn.now + turn.plan.longest_stop / 10;
-            current.rival_starts =
-                pace.map(|it| early + it.job_to_step.saturating_sub(it.rival_to_data));
+            current.job_starts = Some(turn.now);
+            if let Some(&Aim::Starts { job_to_step, rival_to_data }) = self.aims.get(&current.entry)
+            {
+                current.job_starts = Some(turn.now + rival_to_data.saturating_sub(job_to_step));
+                // The rival shall come early in the job's wait.
+                let early = turn.now + turn.plan.longest_stop / 10;
+                current.rival_starts = Some(early + job_to_step.saturating_sub(rival_to_data));
+            }
         }
         if current.job_starts.is_some_and(|it| !turn.is_past(it)) {
             current.start_rival_if_due(turn);
@@ -115,23 +104,5 @@ impl State {
         }
         let item = current.pair.item.clone();
         Self::begin_fault(current, hit, item, is_void, turn)
-    }
-
-    /// Voids a round in which both sides got the lock one after the other, and notes their pace.
-    pub(super) fn aim_again(&mut self, current: &Current, played: &mut Played, turn: &Turn<'_>) {
-        let round = &turn.plan.list[current.entry];
-        let is_cut_in_two = round.row.act == Act::CutWithClient && current.holder.is_some();
-        let Some(start) = current.job_starts.filter(|_| is_cut_in_two) else { return };
-        let entry = played.rival_at_data(turn.jobs(), turn.view.traffic, turn.kind(round));
-        let is_late =
-            |at: &SimTime| played.began + played.size < *at && Some(*at) < played.outage_ended;
-        if let Some(at) = entry.filter(is_late).filter(|_| current.rival_starts.is_none()) {
-            played.is_void = true;
-            self.pace = Some(Pace {
-                entry: current.entry,
-                job_to_step: played.began.saturating_since(start),
-                rival_to_data: at.saturating_since(played.began),
-            });
-        }
     }
 }
