@@ -71,6 +71,20 @@ fn a_failure_after_a_command_that_the_named_release_lacks_is_not_judged() {
     let report = code("--faults none --release redis-7.2", lines);
     assert_eq!(report["level"], "not-judged", "{report:#}");
     assert!(report.to_string().contains("`--release redis-8.4` has it"), "{report:#}");
+    for search in ["--faults none --seeds 0..1", "--margins --only pause"] {
+        let report = code(&format!("{search} --release redis-7.2"), lines);
+        assert_eq!(report["level"], "not-judged", "{report:#}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_refused_copy_that_extends_the_lease_of_a_dead_holder_has_no_grant() {
+    let lines = "left = 1\nwhile left:\n while not client.command('SET', 'a', os.getpid(), 'NX', 'EX', 9):\n  \
+        client.command('TTL', 'a') < 5 and client.command('EXPIRE', 'a', 9); time.sleep(1)\n \
+        left = sell(0.2); client.command('DEL', 'a'); time.sleep(0.9)";
+    let report = code("--copies 2 --faults crash", lines);
+    assert_eq!(report["level"], "gets-stuck", "{report:#}");
 }
 
 #[test]

@@ -1,17 +1,24 @@
-"""Sells at the shop, with work that is over before Redis has restarted. usage: short_work.py [token]"""
+"""Sells at the shop, with work that is over before Redis has restarted. usage: short_work.py [token] [seldom] [slow-start]"""
 
 import os
 import sys
 import time
 from urllib.request import urlopen
 
-from redis import Redis, RedisError
+from redis import Redis, RedisError, Sentinel
 
-shop, server = os.environ["SHOP_URL"], Redis.from_url(os.environ["REDIS_URL"], socket_timeout=3)
+shop = os.environ["SHOP_URL"]
+if "SENTINELS" in os.environ:
+    sentinels = [(host, int(port)) for host, port in (it.split(":") for it in os.environ["SENTINELS"].split(","))]
+    server = Sentinel(sentinels, socket_timeout=1).master_for(os.environ["SENTINEL_MASTER"])
+else:
+    server = Redis.from_url(os.environ["REDIS_URL"], socket_timeout=3)
+if "slow-start" in sys.argv:
+    time.sleep(2 * int(os.environ["FENCEPOST_COPY"]))
 left = None
 while left != 0:
     try:
-        with server.lock("stock", timeout=10):
+        with server.lock("stock", timeout=10, blocking="seldom" not in sys.argv):
             count = server.incr("orders")
             token = [f"token={count}"] if "token" in sys.argv else []
             left = int(urlopen("?".join([f"{shop}/stock", *token])).read())
@@ -20,4 +27,4 @@ while left != 0:
                 urlopen("&".join([f"{shop}/order?left={left - 1}", *token]), b"")
     except (RedisError, OSError) as error:
         print(error)
-    time.sleep(0.3)
+    time.sleep(4 if "seldom" in sys.argv else 0.3)

@@ -66,6 +66,8 @@ pub struct Handover {
 pub struct Aftermath {
     /// Whether two copies have taken themselves for the holder at the same time.
     pub has_overlap: bool,
+    /// Whether an outage has left the servers without the lock of a holder.
+    pub has_lost_lock: bool,
     /// Whether the copies have worked as before afterwards.
     pub is_settled: bool,
     /// Whether they have done all their work before that.

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use fencepost_core::note::Name;
+use fencepost_product::Need;
 use fencepost_product::protocol::RequestForm;
 use fencepost_search::words::millis;
 use fencepost_search::{Facts, State};
@@ -50,6 +51,17 @@ pub struct Client {
     /// Whether it takes itself for a holder.
     pub holds: bool,
     pub waits_since: Option<SimTime>,
+    /// Where the key of its hold is. `None` without a hold, or if the servers show no keys.
+    pub key: Option<HeldKey>,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub struct HeldKey {
+    pub servers: usize,
+    /// Whether the server that has last granted it is among them.
+    pub is_at_home: bool,
+    /// The same for the last replica that has become a master, if one has.
+    pub is_at_new_master: Option<bool>,
 }
 
 impl LockState {
@@ -63,6 +75,18 @@ impl LockState {
 
     pub fn is_held(&self) -> bool {
         self.copies.iter().any(|it| it.holds)
+    }
+
+    /// Whether the servers would give a rival the lock of a holder.
+    pub fn is_lost(&self, facts: &Facts) -> bool {
+        let mut keys =
+            self.copies.iter().filter(|it| it.state == State::Holding).flat_map(|it| it.key);
+        // A new client may ask any Sentinel for the master.
+        let have_all_switched = self.switched >= facts.watchers.len().max(1);
+        keys.any(|key| match facts.has(Need::IndependentServers) {
+            true => key.servers + facts.majority() <= facts.servers.len(),
+            false => !key.is_at_new_master.filter(|_| have_all_switched).unwrap_or(key.is_at_home),
+        })
     }
 
     pub fn holders(&self) -> Vec<usize> {

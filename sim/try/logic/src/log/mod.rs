@@ -27,7 +27,7 @@ use serde::Serialize;
 pub use self::attempts::{Aftermath, AttemptRecord, Behind, Handover, LONGEST_LAG, NearMiss, kept};
 pub use self::commands::{LockCommand, LockCommands};
 pub use self::jobs::{AT_ONCE, Job, Jobs, NextStep};
-pub use self::lock::{Client, Leftover, LockRecord, LockState};
+pub use self::lock::{Client, HeldKey, Leftover, LockRecord, LockState};
 pub use self::observations::{Contention, Lines, Observations, Refusal, ShopUse, Standstill};
 pub use self::output::{CopyReport, LAST_LINES, OutputLine, Verification};
 pub use self::rounds::{Missed, Played, RoundsRecord};

@@ -141,6 +141,8 @@ impl Active {
             self.danger.releases.delayed.clear();
         }
         self.record.aftermath.has_overlap |= view.lock.holders().len() > 1;
+        let is_lost = self.record.attempt.hits_servers() && view.lock.is_lost(&self.baseline.facts);
+        self.record.aftermath.has_lost_lock |= is_lost;
         self.danger.follow(
             new,
             &self.record,
@@ -160,7 +162,8 @@ impl Active {
         }
         has_changed |= self.resume_holder(activity, turn);
         let has_expired = self.record.attempt.kills_copy() && activity.contains(&Activity::Expired);
-        has_changed |= self.restart_rivals(self.danger.is_unprotected || has_expired, turn);
+        has_changed |=
+            self.restart_rivals(is_lost || self.danger.is_unprotected || has_expired, turn);
         self.await_recovery(turn) || has_changed
     }
 

@@ -139,12 +139,18 @@ pub struct CaseResults {
     pub misuses: Vec<String>,
     /// The first warning about a copy that has not survived a fault.
     pub restart: Option<String>,
+    /// The first outage in which the servers have lost a held lock.
+    pub lock_lost_by: Option<&'static str>,
+    /// Whether any attempt has had two holders, or a write that the shop refused.
+    pub has_overlap: bool,
 }
 
 impl CaseResults {
     pub fn append(&mut self, mut later: Self) {
         self.results.append(&mut later.results);
         self.runs += later.runs;
+        self.lock_lost_by = self.lock_lost_by.or(later.lock_lost_by);
+        self.has_overlap |= later.has_overlap;
         self.restart = self.restart.take().or(later.restart);
         if self.misuses.is_empty() {
             self.misuses = later.misuses;
@@ -164,9 +170,24 @@ impl CaseResults {
         }
     }
 
+    /// Says that the servers have lost a lock, if no attempt and no round had a rival that took it.
+    pub fn lost_lock(&self) -> Option<String> {
+        let is_taken = self.has_overlap || self.results.iter().any(|it| it.fencing.overlapped > 0);
+        let outage = self.lock_lost_by.filter(|_| !is_taken)?;
+        Some(lost_lock(outage, "No run showed a rival with that lock before the job was over."))
+    }
+
     pub fn least(&self, goal: Goal) -> Option<&FaultResult> {
         self.results.iter().filter(|it| it.shows(goal)).min_by_key(|it| it.size)
     }
+}
+
+/// Returns the warning that only their timing has kept two jobs apart in an outage.
+pub fn lost_lock(outage: &str, rival: &str) -> String {
+    format!(
+        "The servers lost a held lock through {outage}. {rival} With a quicker rival or a slower write, \
+         that loses data unless the store checks a token in the read and in the write."
+    )
 }
 
 /// Returns why an attempt with a near miss, or without a recovery, says little.
@@ -216,5 +237,9 @@ pub fn doubt_of(record: &AttemptRecord, settings: &Settings, log: &Log) -> Optio
             "Let each copy ask again after an error, with a timeout for each command. Give the copies more work, and a lease of at most 10 minutes.",
         ),
     };
-    Some(doubt(format!("{} {cause}", log.sentence(record)), next_step))
+    // A reader would take an outage for one of the lock's servers.
+    let Attempt { moment, .. } = &record.attempt;
+    let real = moment.kind.request.statement.as_ref().filter(|_| record.attempt.hits_servers());
+    let server = real.map(|(name, _)| format!(" The server was {name}.")).unwrap_or_default();
+    Some(doubt(format!("{}{server} {cause}", log.sentence(record)), next_step))
 }

@@ -12,6 +12,7 @@ use std::sync::Arc;
 
 use fencepost_search::table::PAUSE;
 use fencepost_world::judge::Level;
+use fencepost_world::judge::ViolationKind::TwoHolders;
 
 use super::near_misses;
 use super::progress::Progress;
@@ -84,6 +85,10 @@ impl Runs<'_> {
                 self.case.results.push(FaultResult::unmade(left.swap_remove(0), run, baseline));
                 break;
             }
+            // Without lines, a job that an error has ended still looks like a holder.
+            let verdict = &run.findings.verdict;
+            self.case.has_overlap |=
+                verdict.first(TwoHolders).is_some() || verdict.books.fenced_off > 0;
             let at_risk = self.with_rival_at_risk(&run.log);
             let room = if self.may_stall { MOST_STALLS - stalls } else { 0 };
             let stalled = Vec::from_iter(near_misses::stalled(&run.log.made).take(room));
@@ -161,7 +166,8 @@ impl Runs<'_> {
             return Vec::new();
         }
         let missed = log.made.iter().filter(|record| {
-            record.aftermath.near_miss.is_some_and(NearMiss::needs_rival)
+            let has_near_miss = record.aftermath.near_miss.is_some_and(NearMiss::needs_rival);
+            (has_near_miss || record.aftermath.has_lost_lock && !self.case.has_overlap)
                 && record.attempt.new_rival != Some(Arrival::AtRisk)
         });
         missed
@@ -260,6 +266,9 @@ impl Runs<'_> {
         for (place, record) in all.iter().enumerate() {
             let mut result = FaultResult::of(&run, place, settings);
             let near_miss = record.aftermath.near_miss;
+            if record.aftermath.has_lost_lock {
+                self.case.lock_lost_by.get_or_insert(record.attempt.row.in_words);
+            }
             let is_repeated = all[place + 1..].iter().any(|it| it.entry == record.entry);
             // The pairs use up the work.
             // The single race at their statement shows whether the copies go on.

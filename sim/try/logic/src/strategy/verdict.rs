@@ -177,8 +177,10 @@ pub fn verdict(
     if answer.run.findings.has_failed {
         return Ok(answer);
     }
-    answer.has_lost_lock = after.lost_lock.is_some();
-    answer.warnings.extend(after.lost_lock.into_iter().chain(after.warnings));
+    let lost_lock =
+        after.lost_lock.or_else(|| search.by_case.iter().find_map(CaseResults::lost_lock));
+    answer.has_lost_lock = lost_lock.is_some();
+    answer.warnings.extend(lost_lock.into_iter().chain(after.warnings));
     if matches!(scope, Scope::Cases(_)) {
         if !has_only_named {
             answer.gap =

@@ -452,3 +452,16 @@ fn a_leader_that_writes_after_a_refused_renewal_is_shown_with_both_requests() {
     assert_eq!(own, ["SET lock a NX PX 900", "PEXPIRE lock 900 → 0", "RPUSH jobs 7"]);
     assert_eq!((found.fix, story(":1")), (Some(mistake::FAILED_RENEWAL.fix), None));
 }
+
+#[test]
+fn the_first_write_of_a_job_rests_on_no_read_of_the_job_before() {
+    let job = |copy, token: u32| {
+        let left = 10 - token;
+        format!(
+            "{copy} LOCK 7 / {copy} UPDATE item SET token = {token} WHERE id = 1
+            {copy} SELECT * FROM item WHERE id = 1 -> {} / {copy} WRITE {left} / {copy} UNLOCK 7\n",
+            left + 1
+        )
+    };
+    assert_eq!(pairs(&shop(&[job(1, 1), job(2, 2), job(1, 3)].concat())).len(), 0);
+}

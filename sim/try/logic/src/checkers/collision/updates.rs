@@ -13,7 +13,7 @@ use fencepost_world::SimTime;
 
 use super::signs::names_token;
 use crate::log::{Committed, Exchange, Log};
-use crate::plan::Role;
+use crate::plan::{Role, Roles};
 
 /// A write rests on one of so many earlier requests of its copy.
 const MOST_EARLIER: usize = 200;
@@ -274,11 +274,12 @@ pub fn pairs(log: &Log) -> Vec<Pair<'_>> {
 /// Returns the updates in the order of their commits.
 pub fn all_updates(log: &Log) -> Vec<Update<'_>> {
     let keys = log.lock_keys();
+    let roles = log.roles();
     let writes = with_refused(commits(log), log);
     let with = |usual: &[(u64, i64)]| {
         let mut all = Vec::new();
         for write in &writes {
-            all.extend(updates(*write, &keys, usual, &all, log));
+            all.extend(updates(*write, &keys, &roles, usual, &all, log));
         }
         all
     };
@@ -315,6 +316,7 @@ fn missed_by<'l>(second: &Update<'l>, earlier: &[Update<'l>], log: &Log) -> Opti
 fn updates<'l>(
     Committed { place, write, commit }: Committed<'l>,
     keys: &BTreeSet<&str>,
+    roles: &Roles,
     usual: &[(u64, i64)],
     known: &[Update<'l>],
     log: &'l Log,
@@ -332,8 +334,10 @@ fn updates<'l>(
     let mut reads = Vec::<([bool; 3], Update<'_>)>::new();
     let mut later = Vec::<&Exchange>::new();
     let (mut is_in_job, mut has_fit) = (true, false);
+    let last_job = write_of_earlier_hold(place, roles, log);
     for (read_place, read) in earlier_of_copy(place, log) {
-        is_in_job &= read.sent >= began && !ends_last_job(read, write);
+        is_in_job &=
+            read.sent >= began && Some(read_place) > last_job && !ends_last_job(read, write);
         let is_in_call = has_threads && read.sent >= threads_began;
         if !is_in_job && !is_in_call && (has_fit || usual.is_empty()) {
             break;
@@ -408,12 +412,30 @@ fn snapshot_before(read_place: usize, log: &Log) -> Option<&Exchange> {
 /// The same statement for the same row has ended the last job of this connection.
 fn ends_last_job(earlier: &Exchange, write: &Exchange) -> bool {
     let is_insert = write.request.accesses.iter().any(|it| it.is_insert);
-    let accesses = earlier.request.accesses.first().zip(write.request.accesses.first());
-    let is_same_row = accesses
-        .is_none_or(|(one, other)| one.place == other.place && may_be_same_rows(one, other));
     earlier.connection == write.connection
         && earlier.request.statement == write.request.statement
-        && (is_insert || is_same_row)
+        && (is_insert || may_have_same_row(earlier, write))
+}
+
+/// Returns the place of the last write to the same row after which the copy has released a lock and
+/// taken one anew. The reads before it were those of an earlier job.
+fn write_of_earlier_hold(place: usize, roles: &Roles, log: &Log) -> Option<usize> {
+    let write = &log.traffic.exchanges[place];
+    let mut earlier = earlier_of_copy(place, log);
+    for role in [Role::Take, Role::Release] {
+        earlier.find(|(_, it)| roles.of(&it.request) == role)?;
+    }
+    let (place, _) = earlier.find(|(_, it)| {
+        it.connection == write.connection
+            && roles.of(&it.request) == Role::Write
+            && may_have_same_row(it, write)
+    })?;
+    Some(place)
+}
+
+fn may_have_same_row(one: &Exchange, other: &Exchange) -> bool {
+    let accesses = one.request.accesses.first().zip(other.request.accesses.first());
+    accesses.is_none_or(|(one, other)| one.place == other.place && may_be_same_rows(one, other))
 }
 
 /// A read that locks its rows sees the newest ones.

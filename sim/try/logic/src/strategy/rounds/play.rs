@@ -26,7 +26,7 @@ use crate::lease::LONGEST_LEASE;
 use crate::log::{End, Log, Missed, Played};
 use crate::plan::{Faults, Fleet, JobKind, Plan, Reading, Role, Round, Rounds, Workload};
 use crate::settings::Servers;
-use crate::strategy::results::{CaseResults, FaultResult};
+use crate::strategy::results::{CaseResults, FaultResult, lost_lock};
 use crate::strategy::runner::{Judged, RunError, Runner, run_unless_stopped};
 use crate::time::{Time, size_in_words};
 
@@ -194,11 +194,8 @@ impl<'r> Player<'r> {
     /// Says which outage has cost a job its lock, if only their timing has kept two jobs apart.
     pub fn lost_lock(&self) -> Option<String> {
         let (time, outage) = self.nearest_rival.filter(|(time, _)| !time.is_zero())?;
-        Some(format!(
-            "The servers lost a held lock through {outage}. A rival got it {} later, when the job was over. \
-             With a quicker rival or a slower write, that loses data unless the store checks a token in the read and in the write.",
-            size_in_words(time)
-        ))
+        let time = size_in_words(time);
+        Some(lost_lock(outage, &format!("A rival got it {time} later, when the job was over.")))
     }
 
     pub fn results(&self) -> impl Iterator<Item = &FaultResult> {

@@ -9,7 +9,7 @@ use fencepost_models::note::{Freed, Name, Note};
 use fencepost_protocols::Purpose;
 use fencepost_search::{Facts, State};
 use fencepost_try_logic::lease::Expiry;
-use fencepost_try_logic::log::{self, Leftover, LockCommands, LockRecord, LockState};
+use fencepost_try_logic::log::{self, HeldKey, Leftover, LockCommands, LockRecord, LockState};
 use fencepost_try_logic::plan::Reading;
 
 use super::commands::sort;
@@ -26,6 +26,9 @@ use crate::world::history::{Envelope, History, Record, RecordId};
 
 /// An older reply is not the cause of a line `acquired`.
 const RECENT: Duration = Duration::from_millis(100);
+
+/// The simulated Redis loads more than 30,000 commands in this time.
+const LOADING: Duration = Duration::from_millis(50);
 
 /// The name of the lock if the copies ask no server for one.
 const UNNAMED: Name = Name::from_static("lock");
@@ -73,6 +76,8 @@ pub struct LockTracker {
     /// The replica that has last become a master, and the Sentinels that have switched to it.
     promoted: Option<NodeId>,
     switched: usize,
+    /// Until then, a server that has started may still be loading its keys.
+    loads_until: SimTime,
     /// The last copy that has sent a command while it had the lock.
     last: Option<usize>,
     /// Whether a copy has said a token.
@@ -103,8 +108,8 @@ struct Key {
     lease: Option<Duration>,
     /// The server that has last granted it.
     home: Option<NodeId>,
-    /// The servers that have it. A request to one of them can only renew it.
-    taken_on: BTreeSet<NodeId>,
+    /// The servers that have it, each with its value. A request to one of them can only renew it.
+    taken_on: BTreeMap<NodeId, Vec<u8>>,
 }
 
 /// The events between a copy's last request for the lock and its line `acquired`.
@@ -173,6 +178,7 @@ impl LockTracker {
             state: self.state(copy),
             holds: it.hold.is_some(),
             waits_since: it.waits.as_ref().map(|it| it.1),
+            key: it.hold.as_ref().and_then(|(lock, _)| self.held_key(lock)),
         };
         LockState {
             copies: self.copies.iter().enumerate().map(client).collect(),
@@ -526,7 +532,7 @@ impl LockTracker {
     /// A copy gives the lock back, if it takes itself for the holder.
     pub fn release(&mut self, copy: usize, context: &mut Context<'_>) {
         if let Some((lock, hold)) = self.copies[copy].hold.take() {
-            let servers = self.requested.get(&lock).map(|key| &key.taken_on);
+            let servers = self.requested.get(&lock).map(|key| key.taken_on.keys());
             self.reentries.release(copy, self.now, servers.into_iter().flatten().copied());
             context.note(Note::Releasing { lock, hold });
             if let Some((_, granted)) =
@@ -645,14 +651,20 @@ impl LockTracker {
         match lock_change {
             // The master may have granted the lock again by now.
             LockChange::Freed { .. } if is_of_replica => None,
-            LockChange::Granted { until_ms, .. } => {
+            LockChange::Granted { until_ms, mark, .. } => {
                 let key = self.requested.get_mut(&name)?;
+                let before = key.taken_on.insert(record.node, mark.to_vec());
+                // A refused copy may send `EXPIRE` for the key of the holder.
+                let is_only_expiry = before.as_deref() == Some(mark)
+                    && request.is_some_and(|it| protocol.lock_request(&it.message).is_none());
                 let mut granted = None;
                 // Replicas note it too, because of a message from their master.
                 if let Some(copy) = sender.and(by) {
                     key.home = Some(record.node);
                     let client = &mut self.copies[copy];
-                    if client.waits.as_ref().is_some_and(|(lock, _)| *lock == name) {
+                    if !is_only_expiry
+                        && client.waits.as_ref().is_some_and(|(lock, _)| *lock == name)
+                    {
                         (client.pending, granted) = (Pending::Grant, Some(copy));
                         client.granted_on = Some(record.node);
                     }
@@ -661,7 +673,7 @@ impl LockTracker {
                     .zip(unix_time)
                     .map(|(until, now)| Duration::from_millis(until).saturating_sub(now));
                 key.lease = key.lease.max(left);
-                if key.taken_on.insert(record.node) && granted.is_some() {
+                if before.is_none() && granted.is_some() {
                     commands.granting.extend(request.and_then(sort));
                 }
                 if let Some(copy) = granted {
@@ -710,6 +722,22 @@ impl LockTracker {
             }
             LockChange::Shared => None,
         }
+    }
+
+    /// A server that starts notes each key that it loads from its files.
+    pub fn on_start(&mut self, server: NodeId, at: SimTime) {
+        self.loads_until = at + LOADING;
+        self.requested.values_mut().for_each(|it| _ = it.taken_on.remove(&server));
+    }
+
+    fn held_key(&self, lock: &Name) -> Option<HeldKey> {
+        let Key { home, taken_on, .. } =
+            self.requested.get(lock).filter(|_| self.now >= self.loads_until)?;
+        Some(HeldKey {
+            servers: taken_on.len(),
+            is_at_home: taken_on.contains_key(home.as_ref()?),
+            is_at_new_master: self.promoted.map(|it| taken_on.contains_key(&it)),
+        })
     }
 
     fn expire(&mut self, key: &Name) {

@@ -306,9 +306,11 @@ impl Recorder {
 
     /// Follows a record of a server. `unix_time` is the time on its clock, if that is known.
     pub fn hear_server(&mut self, history: &History, record: &Record, unix_time: Option<Duration>) {
-        let (Some(note), mut lock) = (history.note_of(record), self.lock.borrow_mut()) else {
-            return;
-        };
+        let mut lock = self.lock.borrow_mut();
+        if matches!(record.event, Event::Started { .. }) {
+            lock.on_start(record.node, record.at);
+        }
+        let Some(note) = history.note_of(record) else { return };
         self.observations.shop.has_sold_twice |=
             matches!(note, Note::WriteTaken { before, after, .. } if after >= before);
         match lock.on_note(self.protocol, (history, record), note, unix_time, &mut self.commands) {
