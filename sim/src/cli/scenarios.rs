@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
-use fencepost_faults::toml::quoted;
+use fencepost_faults::toml::{listing, quoted};
 use miette::{Report, miette};
 
 use super::output::{self, Out};
-use super::scenario_search::Query;
+use super::scenario_search::{Entry, Query};
 use super::{Ending, Failed, source};
 use crate::corpus::{self, Known};
 use crate::scenario::Scenario;
@@ -26,7 +26,7 @@ pub struct Arguments {
 
 pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
     let name = match arguments.name.as_slice() {
-        [] => return print(&|_, _| true),
+        [] => return print(&read_all(), &|_| true),
         [name] => name,
         _ => return search(arguments, None),
     };
@@ -49,7 +49,7 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
             )
             .into());
         }
-        Err(_) => return print(&|known, _| named.contains(known.group)),
+        Err(_) => return print(&read_all(), &|known| named.contains(known.group)),
     }
     Ok(Ending::AsExpected)
 }
@@ -65,8 +65,15 @@ fn is_path(name: &Path) -> bool {
 fn search(arguments: &Arguments, unknown: Option<Report>) -> Result<Ending, Failed> {
     let words = Vec::from_iter(arguments.name.iter().map(|it| it.to_string_lossy())).join(" ");
     let (query, shown) = (Query::new(&words), quoted(&words));
-    if !read_all().any(|(known, scenario)| query.matches(known, &scenario)) {
-        let help = "try fewer words; `fencepost scenarios` lists all scenarios";
+    let scenarios = read_all();
+    let entries = Vec::from_iter(scenarios.iter().map(|(known, it)| Entry::new(known, it)));
+    let found =
+        Vec::from_iter(entries.iter().filter(|it| query.matches(it)).map(|it| it.known.name));
+    if found.is_empty() {
+        let help = match query.useful_terms(&entries) {
+            useful if useful.is_empty() => "`fencepost scenarios` lists all scenarios".to_owned(),
+            useful => format!("try fewer words. These have matches: {}", listing(useful)),
+        };
         let none = || miette!(help = help, "no scenario matches {shown}");
         return Err(unknown.filter(|_| !words.contains(' ')).unwrap_or_else(none).into());
     }
@@ -74,11 +81,14 @@ fn search(arguments: &Arguments, unknown: Option<Report>) -> Result<Ending, Fail
         let help = "leave out `--out` to list the matching scenarios, then name one";
         return Err(miette!(help = help, "{shown} is no scenario, and `--out` writes one").into());
     }
-    print(&|known, scenario| query.matches(known, scenario))
+    print(&scenarios, &|known| found.contains(&known.name))
 }
 
-fn print(is_wanted: &dyn Fn(&Known, &Scenario) -> bool) -> Result<Ending, Failed> {
-    output::to_stdout(|out| list(out, is_wanted))?;
+fn print(
+    scenarios: &[(&Known, Scenario)],
+    is_wanted: &dyn Fn(&Known) -> bool,
+) -> Result<Ending, Failed> {
+    output::to_stdout(|out| list(out, scenarios, is_wanted))?;
     Ok(Ending::AsExpected)
 }
 
@@ -86,8 +96,10 @@ fn all() -> impl Iterator<Item = &'static Known> {
     corpus::scenarios().iter().chain(corpus::hunts())
 }
 
-fn read_all() -> impl Iterator<Item = (&'static Known, Scenario)> {
-    all().filter_map(|known| Some((known, Scenario::from_toml(known.name, known.toml).ok()?)))
+pub fn read_all() -> Vec<(&'static Known, Scenario)> {
+    all()
+        .filter_map(|known| Some((known, Scenario::from_toml(known.name, known.toml).ok()?)))
+        .collect()
 }
 
 /// Returns the groups that have `name` in their path: `redis`, `sentinel/` or `seeds/redis/sentinel`.
@@ -100,9 +112,12 @@ fn groups_named(name: &Path) -> BTreeSet<&'static str> {
         .collect()
 }
 
-fn list(out: &mut Out<'_>, is_wanted: &dyn Fn(&Known, &Scenario) -> bool) -> io::Result<()> {
-    let scenarios: Vec<(&Known, Scenario)> = read_all().collect();
-    let wanted = Vec::from_iter(scenarios.iter().filter(|(known, it)| is_wanted(known, it)));
+fn list(
+    out: &mut Out<'_>,
+    scenarios: &[(&Known, Scenario)],
+    is_wanted: &dyn Fn(&Known) -> bool,
+) -> io::Result<()> {
+    let wanted = Vec::from_iter(scenarios.iter().filter(|(known, _)| is_wanted(known)));
     let groups = BTreeSet::from_iter(wanted.iter().map(|(known, _)| known.group));
     let width = all().map(|known| known.name.len()).max().unwrap_or_default() + 2;
     let (hunts, others): (Vec<&str>, Vec<&str>) =

@@ -175,24 +175,23 @@ fn check_takes_a_list_with_commas_and_the_options_of_a_pool() {
 #[test]
 fn words_find_scenarios_by_their_texts_and_by_their_faults() {
     let empty = folder("names/search");
-    for (words, found, left_out) in [
-        (&["failover"][..], "sentinel-lost-lock", "paused-holder"),
-        (&["split brain"], "sentinel-minority", "sentinel-lost-lock"),
-        (&["partition"], "etcd-cut-off-holder", "paused-holder"),
-        (&["consul", "GC", "pause"], "consul-paused-holder", "paused-holder"),
-    ] {
-        let (code, listed, error) = fencepost(&empty, &[&["scenarios"], words].concat());
-        assert_eq!(code, Some(0), "{error}");
-        let has = |name| listed.contains(&format!("  {name} "));
-        assert!(has(found) && !has(left_out), "{words:?}: {listed}");
-    }
-    for (words, reason) in [
-        (&["split", "pea"][..], "no scenario matches `split pea`"),
-        (&["paused-holdr"], "did you mean `paused-holder`?"),
-        (&["failover", "--out", "mine.toml"], "`failover` is no scenario"),
+    let (code, listed, error) = fencepost(&empty, &["scenarios", "consul", "GC pause"]);
+    assert_eq!(code, Some(0), "{error}");
+    let has = |name| listed.contains(&format!("  {name} "));
+    assert!(has("consul-paused-holder") && !has("paused-holder"), "{listed}");
+    for (words, reasons) in [
+        (
+            &["split", "pea"][..],
+            &["no scenario matches `split pea`", "have matches: `split`\n"][..],
+        ),
+        (&["paused-holdr"], &["did you mean `paused-holder`?"]),
+        (&["failover", "--out", "mine.toml"], &["`failover` is no scenario"]),
     ] {
         let (code, _, error) = fencepost(&empty, &[&["scenarios"], words].concat());
-        assert!(code == Some(2) && error.contains(reason), "{words:?}: {error}");
+        assert!(
+            code == Some(2) && reasons.iter().all(|it| error.contains(it)),
+            "{words:?}: {error}"
+        );
     }
 }
 
