@@ -31,8 +31,8 @@ pub struct Arguments {
     /// Without one, the command lists all names.
     lock: Vec<PathBuf>,
     /// The servers that the lock runs on: a backend such as redis, sentinel, cluster, redlock or postgresql. The default is the usual backend
-    /// of that lock.
-    #[arg(long, value_name = "SERVERS", value_parser = read_servers, requires = "lock")]
+    /// of that lock. Without a lock, the command lists those that run on these servers.
+    #[arg(long, value_name = "SERVERS", value_parser = read_servers)]
     on: Option<String>,
     /// Sets an option of the library (timeout=10s), the length of the critical section (work=2s), the number of clients
     /// (clients=5), or a key of a scenario file (network.latency=5ms).
@@ -181,7 +181,11 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
         arguments.assume.join(",").parse().map_err(|why| miette!("--assume: {why}"))?;
     let locks = arguments.locks();
     let lock = match locks.as_slice() {
-        [] => return Ok(output::to_stdout(list).map(|()| Ending::AsExpected)?),
+        [] => {
+            let servers = arguments.on.as_deref().and_then(Backend::named);
+            output::to_stdout(|out| list(out, servers.as_ref()))?;
+            return Ok(Ending::AsExpected);
+        }
         [one] => one,
         _ => return side_by_side(arguments, &assumed),
     };

@@ -19,9 +19,10 @@ pub struct Arguments {
     /// Writes a first program for `fencepost try` with the lock of this library, such as redis-py.
     #[arg(long, value_name = "LIBRARY", conflicts_with_all = ["lock", "on"])]
     program: Option<String>,
-    /// The lock: the name of a recipe, such as set-nx, redisson, redlock, zookeeper or lease-row.
-    #[arg(long, value_name = "RECIPE", default_value = "set-nx", value_parser = read_recipe)]
-    lock: Recipe,
+    /// The lock: the name of a recipe, such as set-nx, redisson, redlock, zookeeper or lease-row. The default is the usual lock
+    /// of the servers in --on, or else set-nx.
+    #[arg(long, value_name = "RECIPE", value_parser = read_recipe)]
+    lock: Option<Recipe>,
     /// The servers: the name of a backend, such as sentinel or cluster. The default is the first that the lock works on.
     #[arg(long, value_name = "BACKEND", value_parser = read_backend)]
     on: Option<Backend>,
@@ -36,7 +37,13 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
 }
 
 fn scenario(arguments: &Arguments, file: &Path) -> Result<Ending, Failed> {
-    let recipe = &arguments.lock;
+    let recipe = &match (&arguments.lock, &arguments.on) {
+        (Some(recipe), _) => recipe.clone(),
+        (None, Some(backend)) => {
+            usual_lock(backend).ok_or_else(|| miette!("name a lock with --lock"))?.clone()
+        }
+        (None, None) => Recipe::SetNx(Default::default()),
+    };
     let backend = match &arguments.on {
         Some(backend) if !recipe.fits(Some(backend)) => return Err(unfit(recipe, backend).into()),
         Some(backend) => Some(backend.clone()),
@@ -65,6 +72,15 @@ fn scenario(arguments: &Arguments, file: &Path) -> Result<Ending, Failed> {
         Ok(())
     })?;
     Ok(Ending::AsExpected)
+}
+
+/// Returns the lock after which the servers are named, or else the first that was made for them, or else the first that fits.
+fn usual_lock(backend: &Backend) -> Option<&'static Recipe> {
+    let is_other = |it: Option<&Backend>| it.map(Backend::as_str) != Some(backend.as_str());
+    let fitting = Recipe::list().iter().filter(|it| it.is_lock() && it.fits(Some(backend)));
+    fitting.min_by_key(|it| {
+        (is_other(Backend::named(it.as_str()).as_ref()), is_other(it.backends().first()))
+    })
 }
 
 /// Writes the schema beside a scenario, unless one is there.

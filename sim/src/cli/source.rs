@@ -9,7 +9,7 @@ use miette::{Report, miette};
 use super::output;
 use crate::corpus::{self, Known};
 use crate::counterfactual::{self, Setting, SettingError, Unsettable};
-use crate::scenario::{Scenario, ScenarioError};
+use crate::scenario::{Backend, Scenario, ScenarioError};
 
 /// A value of `--set`.
 #[derive(Clone)]
@@ -109,6 +109,15 @@ fn known(named: &Path) -> Option<&'static Known> {
     (group.is_empty() || group == known.group).then_some(known)
 }
 
+/// Returns the hunt that has a name of this backend, such as `zookeeper` for `zk`.
+fn hunt_on(backend: &str) -> Option<&'static str> {
+    let backend = Backend::named(backend)?;
+    corpus::hunts()
+        .iter()
+        .map(|it| it.name)
+        .find(|it| Backend::named(it).as_ref() == Some(&backend))
+}
+
 fn missing(named: &Path) -> Report {
     // Its text says what a path is shown as.
     let unreadable = match Scenario::read_text(named) {
@@ -117,7 +126,7 @@ fn missing(named: &Path) -> Report {
     };
     let names = corpus::scenarios().iter().chain(corpus::hunts()).map(|known| known.name);
     let stem = named.file_stem().and_then(|stem| stem.to_str()).unwrap_or_default();
-    let meant = near_miss(stem, names);
+    let meant = hunt_on(stem).or_else(|| near_miss(stem, names));
     let is_name = meant == Some(stem);
     let meant = meant.map(|name| format!("did you mean `{name}`? ")).unwrap_or_default();
     let help = format!(

@@ -144,6 +144,30 @@ fn a_first_scenario_is_written_once_and_hunts() {
 }
 
 #[test]
+fn the_servers_alone_lead_to_their_locks() {
+    let here = folder("names/servers-alone");
+    for (on, lock) in [
+        ("redis", "set-nx"),
+        ("sentinel", "set-nx"),
+        ("cluster", "set-nx"),
+        ("redlock", "redlock"),
+        ("zk", "zookeeper"),
+        ("postgres", "pg-advisory"),
+        ("etcd", "etcd-mutex"),
+    ] {
+        let file = format!("on-{on}.toml");
+        let (code, _, error) = fencepost(&here, &["new", &file, "--on", on]);
+        assert_eq!(code, Some(0), "{error}");
+        let text = fs::read_to_string(here.join(file)).expect("written");
+        assert!(text.contains(&format!("\nrecipe = \"{lock}\"")), "{text}");
+    }
+    let (_, listed, _) = fencepost(&here, &["check", "--on", "redlock"]);
+    assert!(listed.contains("  redsync ") && !listed.contains("curator"), "{listed}");
+    let (_, _, error) = fencepost(&here, &["hunt", "zk"]);
+    assert!(error.contains("did you mean `zookeeper`?"), "{error}");
+}
+
+#[test]
 fn shells_and_man_know_every_command() {
     let here = folder("names/shells");
     for shell in ["bash", "zsh", "fish", "powershell"] {

@@ -9,9 +9,10 @@ use super::output;
 use crate::check::{Check, KnownLock, Question, known_locks};
 use crate::scenario::{Backend, Recipe};
 
-/// Lists the known locks by language.
-pub fn list(out: &mut output::Out<'_>) -> io::Result<()> {
+/// Lists the known locks by language: all, or those that run on these servers.
+pub fn list(out: &mut output::Out<'_>, servers: Option<&Backend>) -> io::Result<()> {
     let mut locks = known_locks();
+    locks.retain(|lock| servers.is_none() || Question::about(&lock.name, servers, &[]).is_ok());
     let languages: Vec<String> = locks.iter().map(|lock| lock.language.clone()).collect();
     locks.order_by_key(|lock| languages.iter().position(|language| *language == lock.language));
     let width = locks.iter().map(|lock| lock.name.len()).max().unwrap_or_default();
@@ -28,7 +29,9 @@ pub fn list(out: &mut output::Out<'_>) -> io::Result<()> {
         let class = format!("{} {}, {}", lock.library, lock.version, lock.lock);
         writeln!(out, "  {:<width$}  {class}; {on}", lock.name)?;
     }
-    let recipes: Vec<&str> = Recipe::list().iter().map(Recipe::as_str).collect();
+    let fitting =
+        Recipe::list().iter().filter(|it| servers.is_none() || it.is_lock() && it.fits(servers));
+    let recipes: Vec<&str> = fitting.map(Recipe::as_str).collect();
     writeln!(out, "\nRecipes, for a lock of your own")?;
     wrap(&recipes.join(", "), PAGE_WIDTH - 2)
         .iter()
