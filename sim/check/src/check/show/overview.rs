@@ -17,6 +17,42 @@ use crate::hunt::HuntReport;
 use crate::judge::Level;
 use crate::scenario::Backend;
 
+const INTRODUCTION: &str = "\
+<!-- Written by `fencepost check --all`. -->
+# The lock report
+
+Each row shows which faults break one lock library on one kind of servers. `fencepost check NAME` shows the details and a fix.
+
+* `everyday`, `outages` and `long-delays` have the level of each [group of faults](check.md#groups). The last column names every \
+[case](check.md#cases) that fails.
+* `evidence` says whether the real library was [run, or only read](check.md#run-or-read).
+* `pause`, `cut` (partition), `clock` and `late-write` are thresholds, or [margins](check.md#margins): the smallest fault with \
+which the search broke mutual exclusion or lost data. `none` means that it found none up to 10 min or two leases, whichever is \
+longer. A time in brackets is only the client's timeout for the database.
+* `lost-lock` is the shortest outage of the servers that costs a healthy holder its lock. `restart` means that the servers also \
+forget the lock in any crash. A lock that does not renew has `–`.
+* Brackets after a case say when the search saw it fail: with several servers down together, with a server that does not even \
+refuse connections, or with long work. The length of such an outage is not a threshold.
+* `?` means not judged.
+
+## Conditions
+
+* **Libraries and servers have their defaults.** Redis has no append-only file, and RedLock's servers restart without a delay. \
+Curator's holder has no listener, so it ignores `SUSPENDED` and `LOST`. Only the settings that these servers need are changed, \
+such as Quartz's `isClustered=true`.
+* **The work has [its default length](check.md#if-you-set-no-work).** Each cell has the worse result of a short and a long \
+critical section. With longer work under a fixed lease, a shorter pause is enough. With longer work, more outages also hit a \
+holder that is still working.
+* **A fault can begin just before a renewal.** So the margins of a renewed lease are shorter than the lease.
+* **On RedLock, a restart hits a majority of the servers.** [One restart is enough](../../tests/four_systems/redlock.rs) if the \
+holder has only a bare majority. RedLock's author prescribes a restart delay of one lease.
+* **A restart means a crash.** After a clean shutdown, Redis loads its snapshot and keeps the lock.
+* **On Sentinel, a lease can end before a dead master is replaced.** A faster failover can lose a lock that passes here.
+* **Curator fails `master-cut-off` only if the holder can reach no server but the isolated leader,** for longer than its session \
+timeout. It passes `long-outage` only because the default work ends before the next client gets the lock.
+* **`redlock-5` fails `long-outage` through a bug of that beta release:** it accepts a lock that has already expired.
+";
+
 /// The checks of all known locks.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
@@ -149,24 +185,7 @@ impl Overview {
     }
 
     fn page(&self, rows: &[Row]) -> String {
-        let mut page = format!(
-            "<!-- Written by `fencepost check --all`. -->\n# The lock report\n\n\
-             Each lock has its library's defaults, once it is set up for these servers: Quartz, for example, needs \
-             `isClustered=true`. `fencepost check NAME` shows the details of a lock, and what would help. [The reference of `check`](check.md) explains the margins, the cases and the levels.\n\n\
-             * `everyday`, `outages` and `long-delays` are the levels of these [groups of faults](check.md#groups).\n\
-             * A margin is the smallest fault that gives two holders or loses data. `none` means that no size does, up to 10 min or two \
-             leases, whichever is longer. A time in brackets is only the client's time-out for the store.\n\
-             * `lost-lock` is the shortest outage of the servers that costs a healthy holder its lock. `restart` means that \
-             the servers also forget the lock at any restart. A lock that does not renew has `–`.\n\
-             * Each cell has the worse result of [short and long work](check.md#if-you-set-no-work). The last column names every case that fails.\n\
-             * Brackets after a case name the condition under which the search saw it fail: several servers of an ensemble that are \
-             down together, a server that does not even refuse connections, or long work. The length of such an outage is no margin.\n\
-             * `?` means not judged.\n\
-             * `run` means that the real library ran on such servers under the same faults, and that a test compares \
-             it with the model. `read` means that the model follows the library's source. [The evidence](check.md#run-or-read) has more.\n\
-             * fencepost {} wrote this page.\n",
-            self.version,
-        );
+        let mut page = format!("{INTRODUCTION}\nfencepost {} wrote this page.\n", self.version);
         // Writing into a string cannot fail.
         for rows in rows.chunk_by(|one, next| one.language == next.language) {
             let language = rows[0].language.as_deref().unwrap_or_default();
