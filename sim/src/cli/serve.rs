@@ -67,7 +67,14 @@ pub fn read_release(name: &str, backend: &Backend) -> Result<Version, Report> {
     found.map(|it| it.0).ok_or_else(|| {
         let names: Vec<&str> = versions.iter().map(|version| version.as_str()).collect();
         let (backend, names) = (backend.as_str(), names.join(", "));
-        miette!("--release: `{backend}` has no release `{name}`; expected one of: {names}")
+        let has_it = |it: &&Backend| {
+            it.is_served() && Version::named(name).is_some_and(|one| it.versions().contains(&one))
+        };
+        let other = Backend::list().iter().find(has_it);
+        let other = other
+            .map(|it| format!(". That release needs the servers `{}`", it.as_str()))
+            .unwrap_or_default();
+        miette!("--release: `{backend}` has no release `{name}`; expected one of: {names}{other}")
     })
 }
 

@@ -165,6 +165,10 @@ fn the_servers_alone_lead_to_their_locks() {
     assert!(listed.contains("  redsync ") && !listed.contains("curator"), "{listed}");
     let (_, _, error) = fencepost(&here, &["hunt", "zk"]);
     assert!(error.contains("did you mean `zookeeper`?"), "{error}");
+    if cfg!(target_os = "linux") {
+        let (_, _, error) = fencepost(&here, &["try", "--release", "zookeeper-3.9", "--", "true"]);
+        assert!(error.contains("needs the servers `zookeeper`"), "{error}");
+    }
 }
 
 #[test]
