@@ -14,7 +14,6 @@ const JARGON: &[(&str, &str)] = &[
     ("VM migration, live migration, hibernate", "suspend"),
     ("netsplit, net split, network split, packet loss, black hole", "partition, one-way-partition"),
     ("network failure, network outage, unreachable, isolated", "partition, one-way-partition"),
-    ("asymmetric partition", "one-way-partition"),
     ("latency, jitter, slow network", "delay, hold-message"),
     ("disconnect, RST, ECONNRESET, broken pipe", "drop-connection"),
     ("clock skew, time skew, skew, NTP", "clock-jump, clock-drift"),
