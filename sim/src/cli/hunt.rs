@@ -116,7 +116,11 @@ fn find_causes(report: &mut HuntReport, scenario: &Scenario, jobs: usize) -> Res
 }
 
 fn set_up(arguments: &HuntArguments, scenario: Scenario) -> Result<Hunt, Report> {
-    let mut hunt = Hunt::new(scenario, arguments.seeds.clone()).build(build()?);
+    let mut hunt = Hunt::new(scenario, arguments.seeds.clone());
+    // Only JSON reports name the build, and its hash can take longer than a short hunt.
+    if arguments.out.is_some() || matches!(arguments.format, HuntFormat::Json) {
+        hunt = hunt.build(build()?);
+    }
     if let Some(shard) = arguments.shard {
         hunt = hunt.shard(shard);
     }
@@ -146,7 +150,8 @@ fn print(arguments: &HuntArguments, report: &HuntReport, pace: Pace) -> Result<(
 pub fn build() -> Result<String, Report> {
     let digest = || {
         let mut hasher = Xxh3::new();
-        let mut program = File::open(std::env::current_exe()?)?;
+        let mut program =
+            io::BufReader::with_capacity(1 << 17, File::open(std::env::current_exe()?)?);
         io::copy(&mut program, &mut Hashing(&mut hasher))?;
         io::Result::Ok(hasher.digest128())
     };

@@ -1,5 +1,7 @@
 //! `[[tasks]]`: tasks for students.
 
+use std::sync::LazyLock;
+
 use fencepost_faults::toml::{
     Accepts, AllOf, Keys, Maybe, Row, Table, Text, Type, Value, near_miss, string, strings, written,
 };
@@ -74,7 +76,9 @@ impl Type for KeyNames {
     type Value = Vec<String>;
 
     fn read(&self, value: &Value<'_>) -> Option<Vec<String>> {
-        let known = names();
+        // Each task has such lists, and the lab reads its file again after each change.
+        static NAMES: LazyLock<Vec<String>> = LazyLock::new(names);
+        let known = &*NAMES;
         let read = |item: &Value<'_>| {
             let name = item.text()?;
             if !known.iter().any(|known| known == name) {
