@@ -1,13 +1,13 @@
 //! Stories live in the test targets of this package; here is what several of them need.
 
 use std::ops::Range;
-use std::sync::Mutex;
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use fencepost::claim::{Claims as _, Sweep};
-use fencepost::corpus;
 use fencepost::judge::{Verdict, ViolationKind};
 use fencepost::scenario::{Backend, Outcome, Recipe, Scenario};
+use fencepost::{corpus, lessons};
 
 /// The seeds of a claim that takes long: `quick` seeds in `cargo test`, and `long` seeds in the second tier.
 pub const fn seeds(quick: u64, long: u64) -> Range<u64> {
@@ -110,17 +110,32 @@ pub fn corpus() -> Vec<(String, Scenario)> {
 /// Several tests judge the same runs of the corpus.
 static VERDICTS: Mutex<Vec<(Scenario, Verdict)>> = Mutex::new(Vec::new());
 
+/// Several tests read the histories of the lessons. Those of the whole corpus would take too much memory.
+static OUTCOMES: Mutex<Vec<(Scenario, Arc<Outcome>)>> = Mutex::new(Vec::new());
+
+fn is_in_a_lesson(scenario: &Scenario) -> bool {
+    let line = format!("title = {:?}", scenario.title);
+    lessons::all().flat_map(|it| it.steps).any(|step| step.toml.starts_with(&line))
+}
+
 fn without_texts(scenario: &Scenario) -> Scenario {
     scenario.clone().but(|s| (s.title, s.explain, s.cures) = Default::default())
 }
 
-/// Runs a scenario with its own seed, and keeps the verdict for [`verdict_of`].
+/// Runs a scenario with its own seed, and keeps the verdict for [`verdict_of`]. A scenario of a lesson runs only once.
 ///
 /// # Panics
 ///
 /// The scenario cannot run.
-pub fn outcome_of(scenario: &Scenario) -> Outcome {
-    let outcome = scenario.run(scenario.seed).expect("it runs");
+pub fn outcome_of(scenario: &Scenario) -> Arc<Outcome> {
+    let kept = || OUTCOMES.lock().expect("no holder panics");
+    if let Some((_, outcome)) = kept().iter().find(|it| it.0 == *scenario) {
+        return Arc::clone(outcome);
+    }
+    let outcome = Arc::new(scenario.run(scenario.seed).expect("it runs"));
+    if is_in_a_lesson(scenario) {
+        kept().push((scenario.clone(), Arc::clone(&outcome)));
+    }
     let judged = (without_texts(scenario), outcome.verdict.clone());
     VERDICTS.lock().expect("no holder panics").push(judged);
     outcome
@@ -135,5 +150,5 @@ pub fn verdict_of(scenario: &Scenario) -> Verdict {
     let wanted = without_texts(scenario);
     let known =
         VERDICTS.lock().expect("no holder panics").iter().find(|it| it.0 == wanted).cloned();
-    known.map_or_else(|| outcome_of(scenario).verdict, |it| it.1)
+    known.map_or_else(|| outcome_of(scenario).verdict.clone(), |it| it.1)
 }

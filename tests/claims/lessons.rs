@@ -2,6 +2,7 @@
 
 use fencepost::scenario::Scenario;
 use fencepost::{lessons, report};
+use fencepost_stories::outcome_of;
 
 /// The head of lessons.txt explains the notation.
 fn holds(condition: &str, text: &str) -> bool {
@@ -20,9 +21,10 @@ fn each_sentence_about_a_run_has_its_evidence_in_that_run() {
     for step in lessons::all().flat_map(|lesson| lesson.steps) {
         let name = step.file.trim_end_matches(".toml");
         let mut scenario = Scenario::from_toml(step.file, step.toml).unwrap();
+        let outcome = outcome_of(&scenario);
         // These texts are claims too, and no evidence.
         (scenario.title, scenario.explain) = (String::new(), String::new());
-        let trace = report::trace(&scenario, &scenario.run(scenario.seed).unwrap());
+        let trace = report::trace(&scenario, &outcome);
         let text = trace + &scenario.but(|s| s.faults.clear()).to_toml();
         for sentence in step.notice.trim_end_matches('.').split(". ") {
             assert_eq!(

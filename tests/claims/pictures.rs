@@ -5,10 +5,10 @@ use std::time::Duration;
 use fencepost::judge::{Level, ViolationKind};
 use fencepost::report::html::{self, drawing::Picture};
 use fencepost::scenario::Scenario;
-use fencepost_stories::{corpus, of_corpus};
+use fencepost_stories::{corpus, of_corpus, outcome_of};
 
 fn sentences(scenario: &Scenario) -> Vec<String> {
-    let outcome = scenario.run(scenario.seed).expect("it runs");
+    let outcome = outcome_of(scenario);
     Picture::of(&outcome, scenario.shop.fencing).steps.into_iter().map(|it| it.text).collect()
 }
 
@@ -72,7 +72,7 @@ fn each_picture_of_the_corpus_is_short_and_agrees_with_the_judge() {
 /// Returns the SVG of the first step whose sentence has these words.
 fn frame(name: &str, words: &str) -> String {
     let scenario = of_corpus(name);
-    let outcome = scenario.run(scenario.seed).expect("it runs");
+    let outcome = outcome_of(&scenario);
     let picture = Picture::of(&outcome, scenario.fencing());
     let step = picture.steps.iter().position(|it| it.text.contains(words)).expect(words);
     let parts = serde_json::to_value(picture).expect("JSON")["parts"].take();
@@ -129,7 +129,7 @@ fn the_readme_has_the_picture_that_the_program_writes() {
     let once = (Duration::from_secs(60), Duration::from_secs(60));
     let scenario =
         of_corpus("paused-holder").but(|s| (s.shop.buyers, s.shop.buyer.browse) = (2, once));
-    let drawn = html::animated(&scenario, &scenario.run(scenario.seed).unwrap());
+    let drawn = html::animated(&scenario, &outcome_of(&scenario));
     assert!(
         drawn == include_str!("../../docs/paused-holder.svg"),
         "fencepost run paused-holder --set shop.buyers=2 --set shop.browse=60s --out docs/paused-holder.svg"
@@ -153,7 +153,7 @@ fn a_box_has_the_role_that_its_server_plays() {
         ("sentinel-lost-lock", &["master", "old master", "replica"]),
     ] {
         let scenario = of_corpus(name);
-        let drawn = html::animated(&scenario, &scenario.run(scenario.seed).unwrap());
+        let drawn = html::animated(&scenario, &outcome_of(&scenario));
         let mut all = vec!["lock server", "pool", "master", "old master", "replica"];
         all.retain(|role| drawn.contains(&format!(">{role}<")));
         assert_eq!(all, roles, "{name}");
@@ -163,7 +163,7 @@ fn a_box_has_the_role_that_its_server_plays() {
 #[test]
 fn a_title_stays_text() {
     let scenario = of_corpus("race").but(|s| s.title = "<script>&\u{1}".to_owned());
-    let drawn = html::animated(&scenario, &scenario.run(scenario.seed).unwrap());
+    let drawn = html::animated(&scenario, &outcome_of(&scenario));
     assert!(drawn.contains("&lt;script&gt;&amp;") && !drawn.contains('\u{1}'), "{drawn}");
 }
 

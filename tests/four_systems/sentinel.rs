@@ -11,7 +11,8 @@ fn a_master_that_dies_before_it_replicates_oversells() {
     let sale = Scenario::sentinel()
         .with_lease(Duration::from_secs(30))
         .with_work(Duration::from_secs(10))
-        .with_faults([death]);
+        .with_faults([death])
+        .but(|s| s.duration = Duration::from_secs(26));
     assert!((0..20).all(|seed| sale.run(seed).unwrap().oversold() > 0));
 }
 

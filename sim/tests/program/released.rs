@@ -313,11 +313,17 @@ fn every_command_still_has_its_flags() {
         .map(|it| text(&format!("flags-{it}.txt")))
         .concat();
     assert_eq!(commands.lines().count(), 4 * 18);
-    for line in BTreeSet::from_iter(commands.lines()) {
-        let mut words = line.split(' ');
-        let command = words.next().expect("a command");
+    let lines = commands.lines().map(|line| line.split_once(' ').unwrap_or((line, "")));
+    for command in BTreeSet::from_iter(lines.clone().map(|it| it.0)) {
         assert!(!is_known(command, "--no-such-flag"), "{command}");
-        for flag in words.chain(["--help"]) {
+        let help = fencepost(&[command, "--help"]);
+        assert!(help.status.success(), "{command}");
+        // Only the flags that the help does not list need a process of their own. Descriptions are indented further.
+        let listed =
+            stdout(&help).lines().filter_map(|it| it.strip_prefix("      ")?.split(' ').next());
+        let released =
+            lines.clone().filter(|it| it.0 == command).flat_map(|it| it.1.split_whitespace());
+        for flag in BTreeSet::from_iter(released).difference(&listed.collect()) {
             assert!(is_known(command, flag), "{command} has lost {flag}");
         }
     }

@@ -125,7 +125,7 @@ fn released_plans_with_late_messages_and_outages_still_show_their_failures() {
 fn a_saved_plan_replays_its_failure_and_passes_after_the_fix() {
     let folder = folder("saved-plan");
     let (plan, report) = (folder.join("bug.json"), folder.join("report.json"));
-    let gate = format!("--assume everyday --format json --save-plan {}", path(&plan));
+    let gate = format!("--assume everyday --jobs 1 --format json --save-plan {}", path(&plan));
     let failure = mistake(&gate, &["release-before-commit"]);
     // An editor on Windows adds the first character.
     fs::write(&report, format!("\u{feff}{}", stdout(&failure))).expect("a folder");

@@ -83,7 +83,8 @@ fn a_pass_says_that_a_copy_has_died_of_a_fault() {
 
 #[test]
 fn the_gate_names_a_release_before_the_commit_in_its_first_lines() {
-    let output = mistake("--assume everyday", &["release-before-commit"]);
+    // A second job would only make later runs, which this early failure does not need.
+    let output = mistake("--assume everyday --jobs 1", &["release-before-commit"]);
     let text = stdout(&output);
     assert_eq!(output.status.code(), Some(1), "{text}");
     let moment = "stopped for 0.3 s after its release and before `POST /order`.";

@@ -5,7 +5,7 @@ mod perfetto;
 mod shiviz;
 
 use fencepost::scenario::{Outcome, Scenario};
-use fencepost_stories::{corpus, of_corpus};
+use fencepost_stories::{corpus, of_corpus, outcome_of};
 use rayon::iter::{IntoParallelIterator as _, ParallelIterator as _};
 
 /// The first tier has only these: the exports of the whole corpus have 300 MB.
@@ -19,7 +19,7 @@ fn for_each_of_the_corpus(claim: impl Fn(&str, &Scenario, &Outcome) + Sync) {
         false => FIRST_TIER.map(|name| (name.to_owned(), of_corpus(name))).into(),
     };
     corpus.into_par_iter().for_each(|(name, scenario)| {
-        let outcome = scenario.run(scenario.seed).expect("runs");
+        let outcome = outcome_of(&scenario);
         claim(&name, &scenario, &outcome);
     });
 }

@@ -4,7 +4,7 @@
 //! use fencepost::check::{Check, Question};
 //! use fencepost::judge::Level;
 //!
-//! let question = Question::about("redis-py", None, &["timeout=15".to_owned(), "work=2s".to_owned()])?;
+//! let question = Question::about("redis-py", None, &["timeout=15", "sleep=2", "work=2s"].map(String::from))?;
 //! let limits = "pause=0s,cut=0s,clock=1s,late-write=6s,\
 //!               server-killed=never,server-power-loss=never,long-outage=never";
 //! let check = Check::new(question).assume(limits.parse()?).seeds(0..2).rates(false);

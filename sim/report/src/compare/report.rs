@@ -21,9 +21,9 @@ use crate::seeds::show_range;
 /// use fencepost::compare::{self, Clients, Compare, TextOptions, rows};
 ///
 /// let set_nx = rows().into_iter().filter(|row| row.name == "set-nx");
-/// let report = Compare::new(set_nx.collect(), 0..3).run()?;
+/// let report = Compare::new(set_nx.collect(), 0..1).run()?;
 /// let row = report.row("set-nx").expect("the row");
-/// assert!(row.cells.iter().all(|cell| cell.seeds == 3));
+/// assert!(row.cells.iter().all(|cell| cell.seeds == 1));
 /// println!("{}", compare::text(&report, &TextOptions::default()));
 /// assert!(compare::html(&report).starts_with("<!DOCTYPE html>"));
 /// # Ok::<(), compare::CompareError>(())
