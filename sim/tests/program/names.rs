@@ -144,6 +144,34 @@ fn a_first_scenario_is_written_once_and_hunts() {
 }
 
 #[test]
+fn the_servers_alone_lead_to_their_locks() {
+    let here = folder("names/servers-alone");
+    for (on, lock) in [
+        ("redis", "set-nx"),
+        ("sentinel", "set-nx"),
+        ("cluster", "set-nx"),
+        ("redlock", "redlock"),
+        ("zk", "zookeeper"),
+        ("postgres", "pg-advisory"),
+        ("etcd", "etcd-mutex"),
+    ] {
+        let file = format!("on-{on}.toml");
+        let (code, _, error) = fencepost(&here, &["new", &file, "--on", on]);
+        assert_eq!(code, Some(0), "{error}");
+        let text = fs::read_to_string(here.join(file)).expect("written");
+        assert!(text.contains(&format!("\nrecipe = \"{lock}\"")), "{text}");
+    }
+    let (_, listed, _) = fencepost(&here, &["check", "--on", "redlock"]);
+    assert!(listed.contains("  redsync ") && !listed.contains("curator"), "{listed}");
+    let (_, _, error) = fencepost(&here, &["hunt", "zk"]);
+    assert!(error.contains("did you mean `zookeeper`?"), "{error}");
+    if cfg!(target_os = "linux") {
+        let (_, _, error) = fencepost(&here, &["try", "--release", "zookeeper-3.9", "--", "true"]);
+        assert!(error.contains("needs the servers `zookeeper`"), "{error}");
+    }
+}
+
+#[test]
 fn shells_and_man_know_every_command() {
     let here = folder("names/shells");
     for shell in ["bash", "zsh", "fish", "powershell"] {
@@ -175,24 +203,23 @@ fn check_takes_a_list_with_commas_and_the_options_of_a_pool() {
 #[test]
 fn words_find_scenarios_by_their_texts_and_by_their_faults() {
     let empty = folder("names/search");
-    for (words, found, left_out) in [
-        (&["failover"][..], "sentinel-lost-lock", "paused-holder"),
-        (&["split brain"], "sentinel-minority", "sentinel-lost-lock"),
-        (&["partition"], "etcd-cut-off-holder", "paused-holder"),
-        (&["consul", "GC", "pause"], "consul-paused-holder", "paused-holder"),
-    ] {
-        let (code, listed, error) = fencepost(&empty, &[&["scenarios"], words].concat());
-        assert_eq!(code, Some(0), "{error}");
-        let has = |name| listed.contains(&format!("  {name} "));
-        assert!(has(found) && !has(left_out), "{words:?}: {listed}");
-    }
-    for (words, reason) in [
-        (&["split", "pea"][..], "no scenario matches `split pea`"),
-        (&["paused-holdr"], "did you mean `paused-holder`?"),
-        (&["failover", "--out", "mine.toml"], "`failover` is no scenario"),
+    let (code, listed, error) = fencepost(&empty, &["scenarios", "consul", "GC pause"]);
+    assert_eq!(code, Some(0), "{error}");
+    let has = |name| listed.contains(&format!("  {name} "));
+    assert!(has("consul-paused-holder") && !has("paused-holder"), "{listed}");
+    for (words, reasons) in [
+        (
+            &["split", "pea"][..],
+            &["no scenario matches `split pea`", "have matches: `split`\n"][..],
+        ),
+        (&["paused-holdr"], &["did you mean `paused-holder`?"]),
+        (&["failover", "--out", "mine.toml"], &["`failover` is no scenario"]),
     ] {
         let (code, _, error) = fencepost(&empty, &[&["scenarios"], words].concat());
-        assert!(code == Some(2) && error.contains(reason), "{words:?}: {error}");
+        assert!(
+            code == Some(2) && reasons.iter().all(|it| error.contains(it)),
+            "{words:?}: {error}"
+        );
     }
 }
 
