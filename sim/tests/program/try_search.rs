@@ -12,8 +12,10 @@ use super::{folder, json, path, stdout};
 fn python(options: &str, arguments: &[&str]) -> Output {
     let gate = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/real/gate");
     let modules = format!("PYTHONPATH={}", path(&gate));
+    let shows_one_run = !options.contains("--seeds") && !options.contains("--margins");
+    let repeat = shows_one_run.then_some("--repeat=1");
     let usual =
-        ["try", "--copies", "2", "--repeat", "1"].into_iter().chain(options.split_whitespace());
+        ["try", "--copies", "2"].into_iter().chain(repeat).chain(options.split_whitespace());
     let words = usual.chain(["--", "env", "MINIMAL_REDIS=1", &modules, "python3", "-SB"]);
     with_python(&words.chain(arguments.iter().copied()).collect::<Vec<_>>())
 }
@@ -83,7 +85,7 @@ fn a_refused_copy_that_extends_the_lease_of_a_dead_holder_has_no_grant() {
     let lines = "left = 1\nwhile left:\n while not client.command('SET', 'a', os.getpid(), 'NX', 'EX', 9):\n  \
         client.command('TTL', 'a') < 5 and client.command('EXPIRE', 'a', 9); time.sleep(1)\n \
         left = sell(0.2); client.command('DEL', 'a'); time.sleep(0.9)";
-    let report = code("--copies 2 --faults crash", lines);
+    let report = code("--faults crash", lines);
     assert_eq!(report["level"], "gets-stuck", "{report:#}");
 }
 

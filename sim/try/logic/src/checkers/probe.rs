@@ -97,10 +97,11 @@ pub fn probed(settings: &Settings, log: &Log, rounds: &Rounds, played: &Played) 
     let lacks_late_request = |copy: usize| {
         let had_time = |job: &Job| job.began + kind.length <= played.ended;
         let last = jobs.latest(copy).find(|(_, it)| played.may_be_on_item(it) && had_time(it));
+        let has_no_request = fleet.is_service && !played.has_asked_again(copy, jobs, &log.traffic);
         let last = last.and_then(|(_, job)| job.call).map(|it| &log.traffic.calls[it]);
         let is_early =
             last.and_then(|it| it.answer).is_some_and(|(_, at)| at < healed + LONGEST_LEASE);
-        is_early && log.copies[copy].ended.is_none()
+        (has_no_request || is_early) && log.copies[copy].ended.is_none()
     };
     let is_by_probe = |it: &usize| {
         lacks_late_request(*it)

@@ -166,6 +166,17 @@ impl Played {
         is_on_item && (has_worked || may_be_sold_out && has_found_nothing(job, kind))
     }
 
+    /// Whether a job of this copy has asked for the item since the faults, or has no answer yet.
+    /// The job that they have hit does not count, since the proxy gives up on it in a long fault.
+    pub fn has_asked_again(&self, copy: usize, jobs: &Jobs, traffic: &Traffic) -> bool {
+        let mut own = jobs.latest(copy).take_while(|(place, _)| *place >= self.first_job);
+        own.any(|(place, job)| {
+            let answer = job.call.and_then(|it| traffic.calls[it].answer);
+            let is_later = answer.is_none_or(|(_, at)| Some(at) >= self.healed);
+            Some(place) != self.job && self.may_be_on_item(job) && is_later
+        })
+    }
+
     /// Returns the copies that have not passed the probe.
     pub fn unserved(&self, jobs: &Jobs, kind: &JobKind) -> Vec<usize> {
         let is_served = |copy: &usize| {

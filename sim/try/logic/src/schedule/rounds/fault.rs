@@ -92,6 +92,8 @@ pub struct Faults {
     last_ask_at: SimTime,
     detour: Detour,
     outage: Option<Outage>,
+    /// Whether the round is void only because no worker came for the item in time.
+    may_have_sleeper: bool,
 }
 
 impl Faults {
@@ -132,6 +134,7 @@ impl Faults {
             last_ask_at: turn.now,
             detour: Detour::default(),
             outage,
+            may_have_sleeper: false,
         }
     }
 
@@ -251,9 +254,31 @@ impl Faults {
             None => played.item.is_none() || turn.fleet(round).has_leader,
         };
         let restarted = outage.master.as_ref().filter(|_| round.prelude != Prelude::TwoMasters);
-        played.is_void |= needs_rival
+        if needs_rival
             && !is_slow
-            && !played.has_answered_rival(restarted, turn.jobs(), turn.view.traffic);
+            && !played.has_answered_rival(restarted, turn.jobs(), turn.view.traffic)
+        {
+            self.may_have_sleeper =
+                !played.is_void && pair.requests.is_none() && restarted.is_some();
+            played.is_void = true;
+        }
+    }
+
+    /// Lets a round count if its rival has only slept through the job's wait, and has then come for
+    /// the same item.
+    pub fn count_sleeper(&self, played: &mut Played, turn: &Turn<'_>) {
+        let Some(outage) = self.outage.as_ref().filter(|_| self.may_have_sleeper) else { return };
+        let has_reply = |job: &&Job| {
+            let mut own = job.exchanges.iter().map(|it| &turn.view.traffic.exchanges[*it]);
+            own.any(|it| {
+                it.is_answered
+                    && it.sent >= played.began
+                    && Some(&it.server) == outage.master.as_ref()
+            })
+        };
+        let mut rivals =
+            turn.jobs().all[played.first_job..].iter().filter(|it| it.copy != played.copy);
+        played.is_void = rivals.find(has_reply).is_none_or(|it| it.item != played.item);
     }
 
     /// Ends the first of the effects. The job goes on once no fault is left.

@@ -6,11 +6,13 @@
 //!
 //! It does not try each subset, so the result may have rounds that the failure does not need.
 
+use std::collections::BTreeSet;
+
 use fencepost_world::judge::{Level, ViolationKind};
 
 use crate::checkers::collision::{is_uneven, pairs};
 use crate::checkers::{Probed, VERIFY, probed};
-use crate::log::{Exchange, Job, Log, Played};
+use crate::log::{Exchange, Job, Log, Played, RoundsRecord};
 use crate::plan::{Faults, Round, Rounds};
 use crate::settings::Settings;
 use crate::strategy::runner::{Judged, RunError, Runner, run_unless_stopped};
@@ -88,16 +90,45 @@ fn locked_out_in(log: &Log) -> Option<&Round> {
 }
 
 impl Reruns<'_> {
-    /// Returns the run of these rounds if it is as bad as the failure.
-    fn failing(&self, rounds: Rounds) -> Result<Option<Judged>, RunError> {
-        let run =
-            run_unless_stopped(self.runner, &self.failed.log.plan.with(Faults::InRounds(rounds)))?;
-        Ok(run.filter(|it| it.findings.rank() >= self.failed.findings.rank()))
+    fn run(&self, rounds: Rounds) -> Result<Option<Judged>, RunError> {
+        run_unless_stopped(self.runner, &self.failed.log.plan.with(Faults::InRounds(rounds)))
     }
 
-    fn only(&self, played: &[Played]) -> Result<Option<Judged>, RunError> {
-        let list: Vec<Round> = played.iter().map(|it| self.rounds.list[it.entry].clone()).collect();
+    fn is_as_bad(&self, run: &Judged) -> bool {
+        run.findings.rank() >= self.failed.findings.rank()
+    }
+
+    fn failing(&self, rounds: Rounds) -> Result<Option<Judged>, RunError> {
+        Ok(self.run(rounds)?.filter(|it| self.is_as_bad(it)))
+    }
+
+    /// Plays only these rounds of a run.
+    fn only(&self, log: &Log, played: &[Played]) -> Result<Option<Judged>, RunError> {
+        let all = &log.plan.rounds().unwrap_or(self.rounds).list;
+        let list: Vec<Round> = played.iter().map(|it| all[it.entry].clone()).collect();
         self.failing(Rounds { list, most: None, ..self.rounds.clone() })
+    }
+
+    /// Plays each round of the failure again, and returns the first run that fails.
+    /// Without repeated requests, the load may not last for all of them in one run.
+    fn without_repeats(&self) -> Result<Option<Judged>, RunError> {
+        let entries = BTreeSet::from_iter(self.failed.log.rounds.played.iter().map(|it| it.entry));
+        let mut left = Vec::from_iter(entries.into_iter().map(|it| self.rounds.list[it].clone()));
+        while !left.is_empty() {
+            let rounds = Rounds { list: left.clone(), ..self.rounds.clone() };
+            let Some(run) = self.run(rounds)? else { break };
+            if self.is_as_bad(&run) {
+                return Ok(Some(run));
+            }
+            let RoundsRecord { played, jobs, .. } = &run.log.rounds;
+            let met =
+                played.iter().filter(|it| it.has_met(&left[it.entry], jobs, &self.rounds.workload));
+            // The first round has had the whole load.
+            for entry in BTreeSet::from_iter(met.map(|it| it.entry).chain([0])).into_iter().rev() {
+                left.remove(entry);
+            }
+        }
+        Ok(None)
     }
 
     /// Returns a run that ends with the round which has done the harm.
@@ -129,15 +160,12 @@ impl Reruns<'_> {
         }
         let suspects = suspects(self.failed, self.runner.settings());
         for &place in &suspects {
-            if let Some(run) = self.only(&log.rounds.played[place..=place])? {
+            if let Some(run) = self.only(log, &log.rounds.played[place..=place])? {
                 return Ok(Some(run));
             }
         }
-        let whole = if counts_as_it_is {
-            Some(self.failed.clone())
-        } else {
-            self.failing(self.rounds.clone())?
-        };
+        let whole =
+            if counts_as_it_is { Some(self.failed.clone()) } else { self.without_repeats()? };
         // The user has stopped the search before it could rule out the repeated requests.
         // A suspect in the log then has to do.
         let is_unconfirmed = self.runner.is_stopped() && !suspects.is_empty();
@@ -147,9 +175,12 @@ impl Reruns<'_> {
         let last = played.len().saturating_sub(1);
         // An earlier round can leave the harm that the last one shows.
         // So the last round runs alone unless it has already, and then the last two run together.
-        let firsts = [Some(last).filter(|it| !suspects.contains(it)), last.checked_sub(1)];
+        let firsts = [
+            Some(last).filter(|it| !counts_as_it_is || !suspects.contains(it)),
+            last.checked_sub(1),
+        ];
         for first in firsts.into_iter().flatten() {
-            if let Some(run) = self.only(&played[first..])? {
+            if let Some(run) = self.only(&run.log, &played[first..])? {
                 return Ok(Some(run));
             }
         }

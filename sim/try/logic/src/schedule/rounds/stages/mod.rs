@@ -338,6 +338,7 @@ impl State {
         if !probe.turn(round, &mut played, turn) && !is_cut_short {
             return Stage::Probe(current, played, faults, probe);
         }
+        faults.count_sleeper(&mut played, turn);
         faults.lasting.into_iter().for_each(|it| turn.commands.end(it));
         played.ended = turn.now;
         if round.kills_master() {
@@ -362,7 +363,10 @@ impl State {
         }
         let still_hangs =
             round.row == NO_ANSWER && played.job.is_some_and(|it| !turn.jobs().all[it].is_over);
-        let has_waited_in_vain = !probe.pending.is_empty() && turn.now >= self.since + LEAST_STUCK;
+        // A probe that may repeat no request soon has none left. `--verify` still judges such a run.
+        let can_ask = turn.plan.repeats_requests || !turn.fleet(round).is_service;
+        let has_waited_in_vain =
+            can_ask && !probe.pending.is_empty() && turn.now >= self.since + LEAST_STUCK;
         // Copies that have only run out of work leave their data in order.
         turn.record.is_broken_off = has_waited_in_vain
             && !played.may_lack_work(turn.jobs(), turn.kind(round), turn.fleet(round));
