@@ -218,6 +218,11 @@ impl Case {
         }
     }
 
+    /// Whether this is the case `no-fault`, and it has a violation or no verdict.
+    pub(super) fn fails_without_fault(&self) -> bool {
+        self.name == NO_FAULT.name && self.level != Level::Holds
+    }
+
     /// Says that shorter work has had a better result.
     pub(super) fn with_long_work(self) -> Self {
         let summary = format!("from {} of work, {}", about(self.hold_ms), self.summary);

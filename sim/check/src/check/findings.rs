@@ -220,10 +220,9 @@ impl<'s> Search<'s> {
         all.cases.order_by_key(|it| (rows.iter().position(|row| row.name == it.name), it.hold_ms));
         all.cases.extend(self.outages(all.lost_lock.as_ref()));
 
-        let is_broken = |it: &Case| it.name == NO_FAULT.name && it.level != Level::Holds;
         // The report takes only the level from a cure's random faults, and no level is worse than lost data.
-        let is_known = self.depth == Depth::Short && all.level() == Level::LosesData;
-        if !is_known && !all.cases.iter().any(is_broken) {
+        let is_known = self.depth < Depth::Whole && all.level() == Level::LosesData;
+        if !is_known && !all.cases.iter().any(Case::fails_without_fault) {
             let (kinds, seeds) = (all.kinds.iter().copied().collect(), self.seeds.clone());
             let known = Known { level: all.level(), kinds, assumed: self.assumed, seeds };
             let hold = self.holds.iter().copied().min().unwrap_or_default();

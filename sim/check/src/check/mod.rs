@@ -366,9 +366,10 @@ impl Check {
         // A lock that holds needs no cure. The rates have one line for each change in any case.
         let is_wanted = self.has_rates || report.level != Level::Holds;
         let cures = if is_wanted { cures(&self.question, &self.assumed) } else { Vec::new() };
+        let depth = depth_of_cures(report);
         let all = |watch: &Watch| {
             let of = |cure: &Cure| {
-                let mut search = self.search(&cure.question, Depth::Short, watch);
+                let mut search = self.search(&cure.question, depth, watch);
                 search.hints = &report.hints;
                 search.run(watch)
             };
@@ -462,6 +463,12 @@ impl Check {
             differs: self.question.differences(),
         }
     }
+}
+
+/// A short search has few moments of its own, and relies on those at which faults have broken the unchanged lock. A lock
+/// that fails without any fault gives no such hints, so its cures meet the faults at all moments.
+fn depth_of_cures(report: &CheckReport) -> Depth {
+    if report.cases.iter().any(Case::fails_without_fault) { Depth::Pair } else { Depth::Short }
 }
 
 fn require_fit(scenario: &Scenario) -> Result<(), HuntError> {
