@@ -81,13 +81,6 @@ impl Job {
         self.steps.iter().any(|it| it.id == *step)
     }
 
-    /// Whether its item is the name of a lock, and not that of a key or a row.
-    fn has_item_of_lock(&self, traffic: &Traffic) -> bool {
-        let requests = self.exchanges.iter().map(|it| &traffic.exchanges[*it].request);
-        let of_locks = requests.filter(|it| it.accesses.is_empty() && !it.locks.is_empty());
-        of_locks.flat_map(Request::data).any(|it| Some(it.name) == self.item)
-    }
-
     /// Returns the place of the kind with the most writes, of those whose writes the job has made.
     fn completed_kind(&self, workload: &Workload) -> Option<usize> {
         let fleet = workload.fleet_of(self.copy);
@@ -274,10 +267,6 @@ impl Jobs {
                 // The request counts as refused until `settle` sees its grant.
                 job.is_refused = true;
                 job.takes.insert(shape);
-                if job.first_take.is_none() && job.has_item_of_lock(traffic) {
-                    // A client may have looked at other nodes first, such as the parents of its lock.
-                    job.item = request.data().into_iter().next().map(|it| it.name);
-                }
                 job.first_take.get_or_insert(*sent);
             }
             Role::Release => job.locks = job.locks.saturating_sub(1),

@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use fencepost_core::lean::Order as _;
-use fencepost_protocols::{Statement, Ttl};
+use fencepost_protocols::{Request, Statement, Ttl};
 
 use super::kinds::{LONG_WAIT, kinds, steps, undisturbed, unique_orders, with_work};
 use super::turns;
@@ -168,15 +168,19 @@ fn item_names(
 ) -> BTreeMap<u64, usize> {
     let mut names = BTreeMap::<_, Vec<String>>::new();
     let mut takes = BTreeSet::<u64>::new();
+    let can_name_item = |request: &Request| match workload.roles.of(request) {
+        Role::Take => true,
+        Role::Renewal => false,
+        // A client also looks at other locks than its own, such as the parent znodes.
+        _ => request.locks.is_empty() || !request.accesses.is_empty(),
+    };
     for job in &jobs.all {
         takes.extend(job.takes.iter().filter(|_| job.call.is_none()));
         // A later request for the same place may differ by a version or a value.
         let mut places = BTreeSet::new();
         let mut shapes = BTreeSet::new();
         let requests = job.exchanges.iter().map(|it| &log.traffic.exchanges[*it].request);
-        for request in requests
-            .filter(|it| workload.roles.of(it) != Role::Renewal && shapes.insert(it.shape()))
-        {
+        for request in requests.filter(|it| can_name_item(it) && shapes.insert(it.shape())) {
             let data = request.data();
             for (place, datum) in data.iter().enumerate() {
                 if !places.contains(&datum.place) {
