@@ -549,7 +549,7 @@ fn settings(arguments: &Arguments, saved: Option<&SavedPlan>) -> Result<Settings
         && arguments.seeds.is_none()
     {
         return Err(miette!(
-            "these faults take one run: `--jobs` needs `--seeds`, `--assume`, `--margins` or a case"
+            "the runs of these faults follow one another: `--jobs` needs `--seeds`, `--assume`, `--margins` or a case"
         ));
     }
     let has_limits = !arguments.assume.is_empty();

@@ -104,6 +104,9 @@ pub struct Reading {
     pub infers_jobs: bool,
     /// Whether the holds follow from the leases of a real server.
     pub probes_leases: bool,
+    /// Whether a hold begins when ZooKeeper lists a copy's znode as the first of its queue.
+    #[serde(skip_serializing_if = "is_default")]
+    pub follows_queues: bool,
     /// Whether the commands to the simulated server are the statements of these jobs.
     pub reads_commands: bool,
     /// The statements that write although their text shows no write.

@@ -10,13 +10,12 @@ use std::sync::Arc;
 use fencepost_world::words::count;
 
 use super::answer::Answer;
-use super::reading::learn_reading;
+use super::reading::reading_of_holds;
 use super::runner::{RunError, Runner, run_unless_stopped};
 use super::seeds::seeds;
 use super::summary::broken_off;
 use crate::log::Log;
 use crate::plan::{Faults, Plan};
-use crate::settings::Settings;
 use crate::time::Time;
 
 /// The start of the copies costs more than a fault does, so few runs have several faults each.
@@ -39,7 +38,7 @@ pub fn confirm_pass(
     let (deaths, others): (Vec<_>, Vec<_>) = named.named().iter().partition(|it| it.kills_master());
     let faults = Faults::InHolds([others.repeat(STRIKES), deaths].concat());
     let plan = Plan { draws_faults: true, time: Some(Time::Virtual), ..named.with(faults) };
-    let plan = with_holds(&plan, calm, runner.settings());
+    let plan = Plan { reading: reading_of_holds(runner.settings(), calm), ..plan };
     if let Some(first) = run_unless_stopped(runner, &plan)? {
         let runs = if first.findings.has_failed { 1 } else { RUNS };
         let start = plan.seed.min(u64::MAX - runs);
@@ -62,11 +61,4 @@ pub fn confirm_pass(
     }
     pass.doubts.extend(runner.is_stopped().then(|| broken_off("")));
     Ok(pass)
-}
-
-/// Adds the way to find the holds to a plan. Rounds need none, so `calm` may have looked for none.
-pub fn with_holds(plan: &Plan, calm: &Log, settings: &Settings) -> Plan {
-    let mut calm = calm.clone();
-    calm.plan.is_for_rounds = false;
-    Plan { reading: learn_reading(settings, &calm).unwrap_or(calm.plan.reading), ..plan.clone() }
 }

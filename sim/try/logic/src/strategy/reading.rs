@@ -27,6 +27,23 @@ pub fn learn_reading(settings: &Settings, log: &Log) -> Option<Reading> {
     (learnt != *known && log.span.end != End::Interrupted).then_some(learnt)
 }
 
+/// Returns the way to find the holds for runs that nobody steers. Rounds need no holds, and a
+/// search can aim at jobs, so `calm` may have looked for none.
+pub(super) fn reading_of_holds(settings: &Settings, calm: &Log) -> Reading {
+    let mut calm = calm.clone();
+    calm.plan.is_for_rounds = false;
+    let learnt = learn_reading(settings, &calm).unwrap_or_else(|| calm.plan.reading.clone());
+    match has_only_queues(&calm) {
+        true => Reading { infers_holds: true, infers_jobs: false, follows_queues: true, ..learnt },
+        false => learnt,
+    }
+}
+
+/// ZooKeeper notes no grant. Without lines or a read at the shop, only its queues show one.
+const fn has_only_queues(log: &Log) -> bool {
+    log.lock.facts.leader_event.is_some() && log.is_silent() && !log.observations.shop.is_used
+}
+
 /// Whether the run shows neither a line nor a grant.
 const fn is_blind(log: &Log) -> bool {
     log.is_silent() && !log.has_grants()
@@ -72,6 +89,7 @@ fn learn_holds(learnt: &mut Reading, settings: &Settings, log: &Log) {
         learnt.infers_holds = true;
         learnt.infers_jobs = infers_jobs;
         learnt.probes_leases = settings.servers.has_stand_in && !uses_shop && !infers_jobs;
+        learnt.follows_queues = has_only_queues(log) && !has_statements;
     } else if known.probes_leases && has_statements && has_several_keys {
         // A job queue or a rate limit has many keys with a lease. The statements then say more.
         learnt.probes_leases = false;

@@ -12,9 +12,9 @@ use fencepost_search::{Limits, Phase};
 use fencepost_world::words::count;
 
 use super::answer::Answer;
-use super::free_runs::with_holds;
 use super::late::{LateResults, RUNS};
 use super::progress::Progress;
+use super::reading::reading_of_holds;
 use super::relevance::moments_of;
 use super::results::{doubt_of, worst};
 use super::rounds::{Player, Survey, Wanted};
@@ -63,7 +63,8 @@ pub fn measure_and_replay(
     }
     if plan.is_free_run() {
         let calm = runner.run(&first_plan(&plan.with(Faults::None)))?;
-        return replay(runner, &with_holds(plan, &calm, runner.settings()));
+        let reading = reading_of_holds(runner.settings(), &calm);
+        return replay(runner, &Plan { reading, ..plan.clone() });
     }
     let first = runner::run(runner, &Plan { stock: how.stock, ..plan.with(Faults::None) })?;
     // The named faults of a search also follow a first run with a lesser failure.

@@ -100,6 +100,7 @@ pub struct LockTracker {
     /// See [`Reading`].
     pub infers_holds: bool,
     pub infers_jobs: bool,
+    follows_queues: bool,
 }
 
 #[derive(Default)]
@@ -135,6 +136,8 @@ struct Client {
     waits: Option<(Name, SimTime)>,
     /// When it has last asked for the lock.
     asked: SimTime,
+    /// Since then, a server has granted it a lock of the same kind, as for another item.
+    has_moved_on: bool,
     pending: Pending,
     /// Its requests since its last hold, the latest last.
     requests: Vec<LockRequest>,
@@ -159,6 +162,7 @@ impl LockTracker {
             holds: 0,
             waits: None,
             asked: SimTime::ZERO,
+            has_moved_on: false,
             pending: Pending::Nothing,
             requests: Vec::new(),
             is_looking: false,
@@ -168,8 +172,9 @@ impl LockTracker {
             offers: BTreeMap::new(),
             granted_on: None,
         };
-        let Reading { infers_holds, infers_jobs, .. } = *reading;
-        Self { copies: nodes.map(client).collect(), infers_holds, infers_jobs, ..Self::default() }
+        let Reading { infers_holds, infers_jobs, follows_queues, .. } = *reading;
+        let copies = nodes.map(client).collect();
+        Self { copies, infers_holds, infers_jobs, follows_queues, ..Self::default() }
     }
 
     /// `real_server` is the one that a copy has last asked for a lock.
@@ -357,6 +362,10 @@ impl LockTracker {
         if self.infers_jobs {
             return;
         }
+        // A copy that works on other items does not wait for a free lock.
+        if self.copies[number].has_moved_on && self.owner.is_none() {
+            self.copies[number].give_up(context);
+        }
         // Only the copy's line shows whether a real server has granted a lock.
         let asks_database =
             !self.infers_holds && statement(message).is_some_and(|it| it.purpose == Purpose::Lock);
@@ -421,7 +430,7 @@ impl LockTracker {
         }
         if is_for_lock {
             (copy.pending, copy.asked) = (Pending::Nothing, self.now);
-            copy.granted_on = None;
+            (copy.granted_on, copy.has_moved_on) = (None, false);
         }
         copy.requests.retain(|earlier| earlier.lock != request.lock);
         copy.requests.push(request);
@@ -590,6 +599,7 @@ impl LockTracker {
         Envelope { message, connection, .. }: &Envelope,
     ) -> bool {
         self.session = self.session.max(protocol.session_timeout(message));
+        self.follow_queue(copy, message, at);
         let client = &mut self.copies[copy];
         client.last_reply = Some((record, at));
         if let Some(offered) = protocol.session(message) {
@@ -605,6 +615,17 @@ impl LockTracker {
         std::mem::take(&mut client.is_looking)
             && client.hold.is_some()
             && !protocol.is_error(message)
+    }
+
+    fn follow_queue(&mut self, copy: usize, reply: &Message, at: SimTime) {
+        let client = &mut self.copies[copy];
+        let session = client.session.filter(|_| self.follows_queues);
+        let Some(queue) = session.and_then(|it| self.znodes.granted_by(reply, it)) else { return };
+        client.has_moved_on |= client.is_like_awaited(&queue);
+        if client.waits.as_ref().is_some_and(|(lock, _)| *lock == queue) {
+            client.pending = Pending::Grant;
+            self.grant(copy, at);
+        }
     }
 
     /// Returns how a server's note changes the lock. `unix_time` is the time on the server's clock,
@@ -661,6 +682,10 @@ impl LockTracker {
                 // Replicas note it too, because of a message from their master.
                 if let Some(copy) = sender.and(by) {
                     key.home = Some(record.node);
+                    // The server may have lost the key in a crash, which leaves no note.
+                    if before.is_none() {
+                        self.reentries.free(record.node);
+                    }
                     let client = &mut self.copies[copy];
                     if !is_only_expiry
                         && client.waits.as_ref().is_some_and(|(lock, _)| *lock == name)
@@ -668,6 +693,7 @@ impl LockTracker {
                         (client.pending, granted) = (Pending::Grant, Some(copy));
                         client.granted_on = Some(record.node);
                     }
+                    client.has_moved_on |= self.infers_holds && client.is_like_awaited(&name);
                 }
                 let left = until_ms
                     .zip(unix_time)
@@ -762,6 +788,15 @@ fn script(message: &Message, form: RequestForm) -> Option<&bytes::Bytes> {
 }
 
 impl Client {
+    /// Whether it has asked for this key in the same way as for the other one that it waits for.
+    fn is_like_awaited(&self, key: &Name) -> bool {
+        let request = |lock: &Name| self.requests.iter().find(|it| it.lock == *lock);
+        let awaited = self.waits.as_ref().and_then(|(lock, _)| request(lock));
+        awaited.zip(request(key)).is_some_and(|(one, other)| {
+            one.lock != other.lock && (one.form, one.lease) == (other.form, other.lease)
+        })
+    }
+
     fn give_up(&mut self, context: &mut Context<'_>) {
         if let Some((lock, _)) = self.waits.take() {
             context.note(Note::GaveUp { lock, thread: 0 });

@@ -4,7 +4,9 @@
 
 use std::collections::BTreeMap;
 
+use fencepost_models::message::Message;
 use fencepost_models::note::{Name, Note};
+use fencepost_models::zookeeper::protocol::{Answer, Packet};
 
 #[derive(Default)]
 pub struct Znodes(BTreeMap<Name, u64>);
@@ -25,6 +27,19 @@ impl Znodes {
     pub fn is_first(&self, node: &Name) -> bool {
         let same = self.0.keys().filter(|it| queue(it) == queue(node));
         same.min_by_key(|it| it.as_bytes().last_chunk::<10>()) == Some(node)
+    }
+
+    /// Returns the queue that a reply lists, if this session has its first node.
+    pub fn granted_by(&self, reply: &Message, session: u64) -> Option<Name> {
+        let Message::ZooKeeper(packet) = reply else { return None };
+        let Packet::Reply { result: Ok(Answer::Children { names, .. }), .. } = &**packet else {
+            return None;
+        };
+        let is_listed =
+            |node: &Name| names.iter().any(|it| node.as_bytes().ends_with(it.as_bytes()));
+        let mut own = self.0.iter().filter(|it| *it.1 == session).map(|it| it.0);
+        let first = own.find(|it| is_listed(it) && self.is_first(it))?;
+        Some(Name::from(bytes::Bytes::copy_from_slice(queue(first)?)))
     }
 
     /// Returns each node with its session.
