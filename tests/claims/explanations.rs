@@ -62,6 +62,38 @@ fn a_step_has_the_request_that_has_caused_it() {
 }
 
 #[test]
+fn the_release_of_one_of_two_holds_is_no_fault() {
+    for (name, is_fault) in [
+        ("two-locks-same-order", false),
+        ("curator-rw-downgrade-cure", false),
+        ("node-redlock-failed-extension", true),
+    ] {
+        let sale = of_corpus(name);
+        let text = in_one_line(&report::explain(&sale, &sale.run(sale.seed).unwrap()));
+        assert_eq!(text.contains("removes its own lock"), is_fault, "{text}");
+        assert_eq!(text.contains("although it still used the lock"), is_fault, "{text}");
+    }
+}
+
+#[test]
+fn a_new_grant_after_a_restart_is_not_the_lock_of_before() {
+    let file = r#"
+title = "A rolling restart"
+duration = "30s"
+backend = { kind = "redlock" }
+lock = { recipe = "redlock", ttl = "30s" }
+shop = { stock = 1, buyers = 2, hold = "10s" }
+faults = [
+  { kind = "restart", node = "redis-1", when = { event = "acquired", after = "1s" } },
+  { kind = "restart", node = "redis-2", when = { event = "acquired", after = "2s" } },
+  { kind = "restart", node = "redis-3", when = { event = "acquired", after = "3s" } },
+]"#;
+    let sale = Scenario::from_toml("rolling", file).unwrap();
+    let story = sale.story(&sale.run(0).unwrap());
+    assert!(story.contains("redis-3 crashes") && !story.contains("still has the lock"), "{story}");
+}
+
+#[test]
 fn the_line_about_the_token_comes_from_a_run() {
     let sale = of_corpus("paused-holder");
     says(&sale, sale.seed, &["this seed oversells nothing: the store refuses 1 request."]);

@@ -14,6 +14,7 @@ use crate::world::history::{Event, FaultId, RecordId};
 
 /// A server has lost the grant of a client.
 pub struct Loss {
+    pub lock: Name,
     pub owner: NodeId,
     pub server: NodeId,
     pub record: RecordId,
@@ -88,6 +89,7 @@ impl Facts {
             {
                 let Some(owner) = state.owners.owner(&lost.grant) else { continue };
                 facts.losses.push(Loss {
+                    lock: state.owners.locks.name(lost.lock).clone(),
                     owner,
                     server,
                     record: id,

@@ -13,7 +13,7 @@ use super::facts::{Kept, Loss};
 use super::{Run, is_late, rounded};
 use crate::judge::{Hold, HoldEnd, ViolationKind};
 use crate::owners::End;
-use crate::story::focus::{Turn, sender};
+use crate::story::focus::{Turn, release_of, sender};
 use crate::story::steps::Tone;
 use crate::words::{capitalised, spaced};
 use crate::world::history::{Event, RecordId};
@@ -97,7 +97,10 @@ impl<'r> Run<'r> {
     fn loss(&self, first: &Hold, second: &Hold) -> Option<&Loss> {
         let asked = self.focus.turns.iter().find(|it| it.began == Some(first.begin))?.asked;
         let is_release = |it: &Loss| {
-            it.remover == Some(first.node) && (first.end < it.record || it.record < first.granted)
+            let released = || release_of(self.holds, (it.owner, &it.lock), it.granted);
+            it.remover == Some(first.node)
+                && (!(first.granted..=first.end).contains(&it.record)
+                    || released().is_some_and(|at| at < it.record))
         };
         let mut own = self
             .facts

@@ -2,9 +2,9 @@
 
 use fencepost_models::lean::VecMap;
 use fencepost_models::machine::NodeId;
-use fencepost_models::note::Note;
+use fencepost_models::note::{Name, Note};
 
-use crate::judge::{Level, Violation, ViolationKind};
+use crate::judge::{Hold, HoldEnd, Level, Violation, ViolationKind};
 use crate::scenario::Outcome;
 use crate::world::history::{Event, History, RecordId};
 
@@ -79,6 +79,18 @@ impl<'o> Focus<'o> {
 
 pub fn has_fired(outcome: &Outcome, fault: u32) -> bool {
     outcome.run.faults.get(fault as usize).is_some_and(|it| it.fired)
+}
+
+/// Returns when a client has released the hold that a server's grant began. It may go on with
+/// another lock, or with a read lock of the same name.
+pub fn release_of(
+    holds: &[Hold],
+    (client, lock): (NodeId, &Name),
+    granted: RecordId,
+) -> Option<RecordId> {
+    let own = holds.iter().filter(|it| it.node == client && it.lock == *lock && !it.reentered);
+    let hold = own.filter(|it| granted < it.begin).min_by_key(|it| it.begin)?;
+    (hold.ended_by == HoldEnd::Released).then_some(hold.end)
 }
 
 /// Returns the client behind a note of the store about an order, and when that client has sent it.

@@ -4,9 +4,11 @@ use crate::owners::{Asker, End, Lost};
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::Note;
 
+use super::super::focus::release_of;
 use super::super::machines::Rank;
 use super::{Fate, Need, Spot, Teller, Tone, arrow, arrows_to};
 use crate::describe::View as _;
+use crate::judge::holds;
 
 impl Teller<'_, '_> {
     pub(super) fn of_server(&mut self, note: &Note) {
@@ -61,7 +63,11 @@ impl Teller<'_, '_> {
     fn copy_arrives(&mut self, holder: NodeId) {
         let (server, first) = (self.record.node, self.first);
         let (name, whose) = (self.name(server), self.name(holder));
-        if let Some(known) = self.restarted.iter().position(|it| it.0 == server) {
+        let (history, roles) = (self.machines.state.history(), self.machines.state.roles);
+        let sender = history.brought_by(self.record).map(|it| history.message(it).from);
+        // A key that a client sets after the restart is a new one.
+        let is_new = sender.is_some_and(|it| roles.clients.contains(&it));
+        if let Some(known) = self.restarted.iter().position(|it| it.0 == server && !is_new) {
             let step = &mut self.steps[self.restarted.remove(known).1];
             (step.record, step.at, step.tone) = (self.id, self.record.at, Tone::Good);
             step.text = format!("{name} has started again, and still has the lock of {whose}.");
@@ -203,6 +209,15 @@ impl Teller<'_, '_> {
         self.add(Need::Turn, &text).tone = Tone::Fault;
     }
 
+    /// Whether a client still works under the grant that a server loses.
+    fn uses(&self, client: NodeId, lost: &Lost<'_>) -> bool {
+        let state = &self.machines.state;
+        let lock = state.owners.locks.name(lost.lock);
+        self.believes(client)
+            && release_of(&holds(state.history()), (client, lock), lost.grant.granted)
+                .is_none_or(|it| self.id < it)
+    }
+
     fn loss(&mut self, lost: &Lost<'_>) {
         let (server, owners) = (self.record.node, &self.machines.state.owners);
         let Some(owner) = owners.owner(&lost.grant) else { return };
@@ -257,7 +272,7 @@ impl Teller<'_, '_> {
             (End::Removed { .. }, Some(rival)) => {
                 format!("{} removes the lock of {whose} on {place}", self.name(rival))
             }
-            (End::Removed { .. }, None) if !self.believes(owner) && !is_late => return,
+            (End::Removed { .. }, None) if !is_late && !self.uses(owner, lost) => return,
             (End::Removed { .. }, None) if remover.is_some() => {
                 format!("a request of {whose} removes its own lock on {place}")
             }
