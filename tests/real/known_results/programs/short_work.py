@@ -1,4 +1,4 @@
-"""Sells at the shop, with work that is over before Redis has restarted. usage: short_work.py [token] [seldom] [slow-start]"""
+"""Sells at the shop, with work that is over before Redis has restarted. usage: short_work.py [token] [seldom] [slow-start] [checks]"""
 
 import os
 import sys
@@ -18,12 +18,12 @@ if "slow-start" in sys.argv:
 left = None
 while left != 0:
     try:
-        with server.lock("stock", timeout=10, blocking="seldom" not in sys.argv):
+        with server.lock("stock", timeout=10, blocking="seldom" not in sys.argv) as lock:
             count = server.incr("orders")
             token = [f"token={count}"] if "token" in sys.argv else []
             left = int(urlopen("?".join([f"{shop}/stock", *token])).read())
             time.sleep(0.05)
-            if left:
+            if left and ("checks" not in sys.argv or lock.owned()):
                 urlopen("&".join([f"{shop}/order?left={left - 1}", *token]), b"")
     except (RedisError, OSError) as error:
         print(error)

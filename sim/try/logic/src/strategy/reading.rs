@@ -29,19 +29,15 @@ pub fn learn_reading(settings: &Settings, log: &Log) -> Option<Reading> {
 
 /// Returns the way to find the holds for runs that nobody steers. Rounds need no holds, and a
 /// search can aim at jobs, so `calm` may have looked for none.
+///
+/// If no holder of one lock shows, the faults hit a copy between a read and its write. That needs no
+/// knowledge of the lock.
 pub(super) fn reading_of_holds(settings: &Settings, calm: &Log) -> Reading {
     let mut calm = calm.clone();
     calm.plan.is_for_rounds = false;
     let learnt = learn_reading(settings, &calm).unwrap_or_else(|| calm.plan.reading.clone());
-    match has_only_queues(&calm) {
-        true => Reading { infers_holds: true, infers_jobs: false, follows_queues: true, ..learnt },
-        false => learnt,
-    }
-}
-
-/// ZooKeeper notes no grant. Without lines or a read at the shop, only its queues show one.
-const fn has_only_queues(log: &Log) -> bool {
-    log.lock.facts.leader_event.is_some() && log.is_silent() && !log.observations.shop.is_used
+    let has_no_holder = learnt.infers_jobs || calm.is_silent() && !calm.lock.is_asked;
+    Reading { follows_work: has_no_holder && calm.shows_data(), ..learnt }
 }
 
 /// Whether the run shows neither a line nor a grant.
@@ -89,7 +85,9 @@ fn learn_holds(learnt: &mut Reading, settings: &Settings, log: &Log) {
         learnt.infers_holds = true;
         learnt.infers_jobs = infers_jobs;
         learnt.probes_leases = settings.servers.has_stand_in && !uses_shop && !infers_jobs;
-        learnt.follows_queues = has_only_queues(log) && !has_statements;
+        // ZooKeeper notes no grant. Without a read at the shop, only its queues show one.
+        learnt.follows_queues =
+            log.lock.facts.leader_event.is_some() && !uses_shop && !has_statements;
     } else if known.probes_leases && has_statements && has_several_keys {
         // A job queue or a rate limit has many keys with a lease. The statements then say more.
         learnt.probes_leases = false;

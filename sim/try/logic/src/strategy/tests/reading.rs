@@ -2,11 +2,12 @@
 
 use fencepost_protocols::{Purpose, Statement};
 
-use crate::log::{End, Log};
+use crate::log::{End, Log, Reads};
 use crate::plan::Named;
 use crate::settings::Settings;
 use crate::strategy::learn_reading;
-use crate::testing::{log, named, names, settings, with};
+use crate::strategy::reading::reading_of_holds;
+use crate::testing::{log, named, names, settings, shop, with};
 
 /// Returns what the next run infers: holds, jobs, and leases of a real server.
 fn learnt(settings: &Settings, log: &Log) -> Option<[bool; 3]> {
@@ -61,6 +62,22 @@ fn the_leases_of_a_real_redis_show_the_holds_unless_many_keys_have_one() {
     assert_eq!(learnt(&real, &probed), None);
     probed.lock.keys = names("a b");
     assert_eq!(learnt(&real, &probed), Some([true, true, false]));
+}
+
+#[test]
+fn free_runs_follow_reads_and_writes_if_the_data_shows_and_no_holder_does() {
+    for (has_jobs, is_asked, sees_data, expected) in [
+        (true, true, true, true),
+        (false, false, true, true),
+        (false, true, true, false),
+        (true, false, false, false),
+    ] {
+        let calm = with(shop("1 READ 9 / 1 WRITE 8"), |it| {
+            (it.plan.reading.infers_jobs, it.lock.is_asked) = (has_jobs, is_asked);
+            it.host.verify_reads = sees_data.then_some(Reads { server: true, changed_file: false });
+        });
+        assert_eq!(reading_of_holds(&settings(), &calm).follows_work, expected);
+    }
 }
 
 #[test]

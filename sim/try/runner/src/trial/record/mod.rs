@@ -6,6 +6,7 @@
 //! steps     requests and answers    commands  whom a Redis command would free
 //! faults    what the faults did     traffic   statements with their answers
 //! zookeeper its requests as statements
+//! work      from a read to its write, if no holder shows
 //! refusals  a command that the simulated Redis lacks
 //! reentries a lock that its copy has failed to free, and takes again
 //! ```
@@ -20,5 +21,6 @@ pub mod refusals;
 pub mod scripts;
 mod steps;
 pub mod traffic;
+mod work;
 mod znodes;
 mod zookeeper;

@@ -21,6 +21,7 @@ use super::lock::{Change, LockTracker};
 use super::protocol::{self, Line};
 use super::steps::{Steps, request_of};
 use super::traffic::{Calls, Reader};
+use super::work::Work;
 use crate::backends::protocol::ClientProtocol;
 use crate::trial::readable::readable;
 use crate::trial::servers::wire::Chunk;
@@ -56,6 +57,8 @@ pub struct Recorder {
     has_baseline: bool,
     /// The simulated Redis, if its commands count as statements.
     data_server: Option<String>,
+    /// The reads and writes, if they stand for the holds.
+    work: Option<Work>,
 }
 
 /// What the recorder has heard, and can write into the history only in a turn of the world.
@@ -63,8 +66,8 @@ pub struct Recorder {
 struct Unnoted {
     /// The copies whose own command has freed the lock.
     freed: Vec<usize>,
-    /// The copies that have begun a job.
-    jobs: Vec<usize>,
+    /// The jobs that have begun or ended.
+    jobs: Vec<Activity>,
     statements: Vec<(NodeId, String)>,
 }
 
@@ -102,11 +105,16 @@ impl Recorder {
             calls: Calls::default(),
             reader: Reader::default(),
             data_server: None,
+            work: None,
         }
     }
 
     pub fn reading_commands(self, server: Option<&String>) -> Self {
         Self { data_server: server.cloned(), ..self }
+    }
+
+    pub fn following_work(self, follows_work: bool) -> Self {
+        Self { work: follows_work.then(Work::default), ..self }
     }
 
     pub fn request_of(&self, message: &Message) -> Request {
@@ -235,10 +243,12 @@ impl Recorder {
             }
         }
         // Each new job counts as a grant, if fencepost sees no lock.
-        for copy in std::mem::take(&mut self.unnoted.jobs) {
-            self.steps.line(copy, Phase::Start, &self.lock.borrow());
-            self.activity.extend([Activity::Acquired(copy), Activity::Left(copy)]);
-            self.count_grant(copy, world);
+        for activity in std::mem::take(&mut self.unnoted.jobs) {
+            self.activity.push(activity);
+            if let Activity::Acquired(copy) = activity {
+                self.steps.line(copy, Phase::Start, &self.lock.borrow());
+                self.count_grant(copy, world);
+            }
         }
         !freed.is_empty()
     }
@@ -407,6 +417,9 @@ impl Recorder {
                 self.unnoted.statements.push((sent.from, statement.name.clone()));
             }
         }
+        if let Some(work) = &mut self.work {
+            self.unnoted.jobs.extend(work.follow(copy, &sent.message));
+        }
         self.steps.sent(copy, request, sent.connection, history.name(sent.to), &lock);
         if self.has_baseline {
             self.commands.all.extend(command(
@@ -434,7 +447,9 @@ impl Recorder {
             error.as_deref().map(readable),
             is_synced,
         );
-        self.unnoted.jobs.extend((begins_job && lock.infers_jobs).then_some(copy));
+        if begins_job && lock.infers_jobs && self.work.is_none() {
+            self.unnoted.jobs.extend([Activity::Acquired(copy), Activity::Left(copy)]);
+        }
         // A copy that is refused may end before the holder prints its line.
         let is_refused = lock.state(copy) == State::Waiting && lock.is_taken_from(copy);
         self.observations.contention.rivals.extend(is_refused.then_some(copy));

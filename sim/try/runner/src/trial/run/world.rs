@@ -243,7 +243,8 @@ impl Means<'_> {
             )
             .reading_commands(
                 self.given.servers.facts.servers.first().filter(|_| plan.reading.reads_commands),
-            ),
+            )
+            .following_work(plan.reading.follows_work),
             links: Links { sockets, gateway: wiring.gateway, ports, guarded_port, servers },
             copies: Copies {
                 processes,
