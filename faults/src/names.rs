@@ -33,6 +33,11 @@ const TABLE: &[Row] = &[
     Row { names: &["clock-jump", "clock-step"], part_of: Some("clock") },
 ];
 
+/// Returns each name that can stand for another.
+pub fn fault_names() -> impl Iterator<Item = &'static str> {
+    TABLE.iter().flat_map(|row| row.names.iter().copied())
+}
+
 /// Returns the names that can stand for the one that a user has typed, the closest first.
 pub fn others(is_typed: &dyn Fn(&str) -> bool) -> impl Iterator<Item = &'static str> + use<> {
     let row = TABLE.iter().find(|row| row.names.iter().any(|name| is_typed(name)));

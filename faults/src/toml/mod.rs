@@ -50,3 +50,4 @@ pub use self::types::{
 };
 pub use self::value::Value;
 pub use self::write::{duration, string, strings};
+pub use crate::names::fault_names;

@@ -69,10 +69,5 @@ pub fn read_kind(text: &str) -> Result<FaultKind, String> {
     let names = || FaultKind::list().iter().map(|kind| kind.as_str());
     let meant = same_name(text, names());
     let kind = FaultKind::list().iter().copied().find(|kind| Some(kind.as_str()) == meant);
-    kind.ok_or_else(|| {
-        format!(
-            "accepted: {}",
-            names().map(fencepost_faults::in_words).collect::<Vec<_>>().join(", ")
-        )
-    })
+    kind.ok_or_else(|| format!("accepted: {}", names().collect::<Vec<_>>().join(", ")))
 }

@@ -11,7 +11,7 @@ use crate::scenario::{Backend, Scenario};
 /// These are too loose to be names of faults: a file cannot take "clock skew", which is a jump or a drift.
 const JARGON: &[(&str, &str)] = &[
     ("GC, garbage collection, stop the world, STW, SIGSTOP, freeze, frozen, stall, swap", "pause"),
-    ("VM migration, live migration, hibernate", "suspend"),
+    ("VM migration, live migration, hibernate", "suspended machine"),
     ("netsplit, net split, network split, packet loss, black hole", "partition, one-way-partition"),
     ("network failure, network outage, unreachable, isolated", "partition, one-way-partition"),
     ("latency, jitter, slow network", "delay, hold-message"),
@@ -29,6 +29,10 @@ const JARGON: &[(&str, &str)] = &[
     ("lost update, double booking, double spend, data loss", "oversell"),
     ("race condition", "race"),
     ("thundering herd, stampede", "herd"),
+    ("optimistic locking, optimistic lock, compare and swap, CAS", "version column"),
+    ("leader election", "elect, leader latch, new leader"),
+    ("connection loss, ConnectionLoss", "drop-connection, connection loss, disconnected"),
+    ("RDB", "snapshot"),
     ("k8s", "kubernetes"),
 ];
 
@@ -128,7 +132,8 @@ impl Meaning {
             found[0].starts_with(first)
                 && found.iter().zip(&self.words).all(|(word, typed)| is_form_of(word, typed))
         };
-        scenario.faults.iter().any(|fault| Some(fault.kind()) == self.fault)
+        let mut kinds = scenario.faults.iter().flat_map(|it| [it.kind(), it.kind().in_files()]);
+        kinds.any(|kind| Some(kind) == self.fault)
             || scenario.backend.as_ref().is_some_and(|it| Some(it.as_str()) == self.backend)
             || words.windows(self.words.len()).any(has_words)
     }
@@ -174,6 +179,10 @@ mod tests {
             ("clock skew", "redlock-clock-jump", "paused-holder"),
             ("eviction", "evicted-lock", "paused-holder"),
             ("lost update", "evicted-lock", "setnx-expire-crash"),
+            ("zookeeper crash", "zookeeper-empty-disks", "curator-paused-holder"),
+            ("zookeeper leader election", "zookeeper-leader-crash", "curator-paused-holder"),
+            ("optimistic locking", "paused-holder-version", "evicted-lock"),
+            ("VM migration", "suspended-machine", "curator-lost"),
             ("during a pause on zk", "curator-paused-holder", "paused-holder"),
         ] {
             let matches = [found, left_out].map(|name| Query::new(words).matches(entry(name)));

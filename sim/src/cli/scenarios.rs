@@ -75,7 +75,8 @@ fn search(arguments: &Arguments, unknown: Option<Report>) -> Result<Ending, Fail
             useful => format!("try fewer words. These have matches: {}", listing(useful)),
         };
         let none = || miette!(help = help, "no scenario matches {shown}");
-        return Err(unknown.filter(|_| !words.contains(' ')).unwrap_or_else(none).into());
+        let is_misspelt = !words.contains(' ') && source::probably_meant(&words).is_some();
+        return Err(unknown.filter(|_| is_misspelt).unwrap_or_else(none).into());
     }
     if arguments.out.is_some() {
         let help = "leave out `--out` to list the matching scenarios, then name one";

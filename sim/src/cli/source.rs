@@ -118,15 +118,20 @@ fn hunt_on(backend: &str) -> Option<&'static str> {
         .find(|it| Backend::named(it).as_ref() == Some(&backend))
 }
 
+/// Returns the scenario whose name a user has probably misspelt.
+pub fn probably_meant(name: &str) -> Option<&'static str> {
+    let names = corpus::scenarios().iter().chain(corpus::hunts()).map(|known| known.name);
+    hunt_on(name).or_else(|| near_miss(name, names))
+}
+
 fn missing(named: &Path) -> Report {
     // Its text says what a path is shown as.
     let unreadable = match Scenario::read_text(named) {
         Err(error @ ScenarioError::Unreadable { .. }) => error.to_string(),
         _ => format!("cannot read `{}`", named.display()),
     };
-    let names = corpus::scenarios().iter().chain(corpus::hunts()).map(|known| known.name);
     let stem = named.file_stem().and_then(|stem| stem.to_str()).unwrap_or_default();
-    let meant = hunt_on(stem).or_else(|| near_miss(stem, names));
+    let meant = probably_meant(stem);
     let is_name = meant == Some(stem);
     let meant = meant.map(|name| format!("did you mean `{name}`? ")).unwrap_or_default();
     let help = format!(

@@ -92,8 +92,8 @@ pub struct Arguments {
     max_wait: Option<Time>,
     /// The faults, separated by commas: pause, late-write, crash, partition, delay, drop-connection, restart, failover, master-dies,
     /// master-dies-replica-behind, clock, or none. It also takes sigterm (a rolling deploy), no-answer (a call that hangs) and the
-    /// cases of `fencepost check`, such as long-outage. In virtual time, fencepost tries each of those at each kind of message,
-    /// and does the same with a crash, a partition, a dropped connection and each fault of a server.
+    /// cases of `fencepost check`, such as long-outage. In virtual time, fencepost tries a case, a crash, a partition, a dropped
+    /// connection and each fault of a server at each kind of message.
     /// Without this option, it tries no fault, then the group everyday, then pause and late-write.
     #[arg(long, help_heading = FAULTS, value_name = "FAULTS", value_parser = read_faults)]
     faults: Option<Faults>,

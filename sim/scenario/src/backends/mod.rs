@@ -101,10 +101,14 @@ impl Backend {
     /// ```
     pub fn named(name: &str) -> Option<Self> {
         let is_meant = |backend: &&Self| {
-            let also = each!(backend, S, _it => S::ALSO);
-            same_name(name, also.iter().copied().chain([backend.as_str()])).is_some()
+            same_name(name, backend.other_names().iter().copied().chain([backend.as_str()]))
+                .is_some()
         };
         Self::list().iter().find(is_meant).cloned()
+    }
+
+    pub(crate) const fn other_names(&self) -> &'static [&'static str] {
+        each!(self, S, _it => S::ALSO)
     }
 
     /// Returns the backend's name in scenario files.

@@ -2,9 +2,10 @@
 
 use std::fmt::Write as _;
 
-use fencepost_faults::toml::{Accepts, Row, trigger_keys_with};
+use fencepost_faults::toml::{Accepts, Row, fault_names, same_name, trigger_keys_with};
 use serde_json::{Map, Value, json};
 
+use super::Backend;
 use super::toml::{LATENCIES, Section, sections};
 
 /// Returns a Markdown page of all keys.
@@ -123,7 +124,17 @@ pub fn schema() -> Value {
 }
 
 fn object(section: &Section) -> Value {
-    let form = section.form.map(|(key, name)| (key.to_owned(), json!({ "const": name })));
+    let form = section.form.map(|(key, name)| {
+        let others = match Backend::named(name).filter(|_| section.path == "backend") {
+            Some(backend) => backend.other_names().to_vec(),
+            None => other_names(&[name]),
+        };
+        let value = match others.is_empty() {
+            true => json!({ "const": name }),
+            false => json!({ "enum": ([&[name], &others[..]].concat()) }),
+        };
+        (key.to_owned(), value)
+    });
     let required = section.keys.iter().filter(|row| row.is_required).map(|row| row.name);
     let required: Vec<&str> =
         section.form.map(|(key, _)| key).into_iter().chain(required).collect();
@@ -137,6 +148,13 @@ fn object(section: &Section) -> Value {
     })
 }
 
+/// Returns the names of faults that a file takes for one of these.
+fn other_names(known: &[&str]) -> Vec<&'static str> {
+    let is_other =
+        |name: &&str| !known.contains(name) && same_name(name, known.iter().copied()).is_some();
+    fault_names().filter(is_other).collect()
+}
+
 fn value(row: &Row) -> Value {
     let mut value = match &row.accepts {
         Accepts::Switch => json!({ "type": "boolean" }),
@@ -144,7 +162,10 @@ fn value(row: &Row) -> Value {
             json!({ "type": "integer", "minimum": number(*least), "maximum": number(*most) })
         }
         Accepts::Name(names) => json!({ "enum": names }),
-        Accepts::Names(names) => json!({ "type": "array", "items": { "enum": names } }),
+        Accepts::Names(names) => {
+            let all = [&names[..], &other_names(names)].concat();
+            json!({ "type": "array", "items": { "enum": all } })
+        }
         Accepts::Texts(_) => json!({ "type": ["array", "string"], "items": { "type": "string" } }),
         Accepts::Other(_) => json!({}),
         _ => json!({ "type": "string" }),
@@ -200,6 +221,25 @@ mod tests {
                 }
             }
         }
+    }
+
+    #[test]
+    fn the_schema_has_each_other_name_in_one_form() {
+        let keys = &schema()["properties"];
+        let has = |value: &Value, name: &str| {
+            value["enum"].as_array().is_some_and(|all| all.contains(&json!(name)))
+        };
+        for (place, name, meant) in [
+            (&keys["faults"]["items"], "restart", "crash"),
+            (&keys["faults"]["items"], "master-dies", "power-loss"),
+            (&keys["backend"], "redlock", "redis-independent"),
+        ] {
+            let kinds =
+                place["oneOf"].as_array().unwrap().iter().map(|it| &it["properties"]["kind"]);
+            let found = Vec::from_iter(kinds.filter(|it| has(it, name)).map(|it| &it["enum"][0]));
+            assert_eq!(found, [meant], "{name}");
+        }
+        assert!(has(&keys["random_faults"]["properties"]["kinds"]["items"], "connection-reset"));
     }
 
     #[test]

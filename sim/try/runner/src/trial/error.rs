@@ -20,7 +20,11 @@ pub enum TrialError {
     /// The servers cannot have this fault.
     #[error(
         "`{backend}` has no {trouble}: it needs servers with replicas, such as `--on sentinel`{}",
-        if *trouble == Trouble::MasterDies { ", or three independent ones" } else { "" }
+        match (trouble, *backend) {
+            (Trouble::MasterDies, _) => ", or three independent ones",
+            (_, "zookeeper") => ". `--faults master-dies` stops ZooKeeper's leader",
+            _ => "",
+        }
     )]
     Unfit { trouble: Trouble, backend: &'static str },
     /// The program cannot be started.

@@ -124,7 +124,7 @@ impl fmt::Display for Trouble {
 pub struct UnknownTrouble(String);
 
 fn names() -> String {
-    Trouble::list().iter().map(fencepost_faults::in_words).collect::<Vec<_>>().join(", ")
+    Trouble::list().iter().map(|it| it.as_str()).collect::<Vec<_>>().join(", ")
 }
 
 impl FromStr for Trouble {
