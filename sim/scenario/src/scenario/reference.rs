@@ -100,15 +100,15 @@ fn table(page: &mut String, forms: &[Section]) {
 /// Returns a JSON schema of scenario files. Editors use it to complete and check keys.
 pub fn schema() -> Value {
     let all = sections();
-    let mut root = object(&all[0]);
+    let mut root = object(&all[0], None);
     let mut rest = &all[1..];
     while let Some(first) = rest.first() {
         let forms = rest.iter().take_while(|section| section.path == first.path).count();
         let (group, others) = rest.split_at(forms);
         rest = others;
         let form = match group {
-            [one] => object(one),
-            several => json!({ "oneOf": several.iter().map(object).collect::<Vec<_>>() }),
+            [one] => object(one, one.form),
+            several => json!({ "oneOf": objects(several) }),
         };
         let mut value =
             if first.is_list { json!({ "type": "array", "items": form }) } else { form };
@@ -123,18 +123,24 @@ pub fn schema() -> Value {
     root
 }
 
-fn object(section: &Section) -> Value {
-    let form = section.form.map(|(key, name)| {
+/// Returns an object for each name of each form. The other names come last, and each has an object of
+/// its own, because programs read the name of a form from `const`.
+fn objects(forms: &[Section]) -> Vec<Value> {
+    let mut all = Vec::from_iter(forms.iter().map(|it| object(it, it.form)));
+    for section in forms {
+        let Some((key, name)) = section.form else { continue };
         let others = match Backend::named(name).filter(|_| section.path == "backend") {
             Some(backend) => backend.other_names().to_vec(),
             None => other_names(&[name]),
         };
-        let value = match others.is_empty() {
-            true => json!({ "const": name }),
-            false => json!({ "enum": ([&[name], &others[..]].concat()) }),
-        };
-        (key.to_owned(), value)
-    });
+        all.extend(others.into_iter().map(|other| object(section, Some((key, other)))));
+    }
+    all
+}
+
+/// `form` has the key that chooses a form, and its value.
+fn object(section: &Section, form: Option<(&str, &str)>) -> Value {
+    let form = form.map(|(key, name)| (key.to_owned(), json!({ "const": name })));
     let required = section.keys.iter().filter(|row| row.is_required).map(|row| row.name);
     let required: Vec<&str> =
         section.form.map(|(key, _)| key).into_iter().chain(required).collect();
@@ -226,20 +232,24 @@ mod tests {
     #[test]
     fn the_schema_has_each_other_name_in_one_form() {
         let keys = &schema()["properties"];
-        let has = |value: &Value, name: &str| {
-            value["enum"].as_array().is_some_and(|all| all.contains(&json!(name)))
-        };
         for (place, name, meant) in [
             (&keys["faults"]["items"], "restart", "crash"),
             (&keys["faults"]["items"], "master-dies", "power-loss"),
             (&keys["backend"], "redlock", "redis-independent"),
         ] {
-            let kinds =
-                place["oneOf"].as_array().unwrap().iter().map(|it| &it["properties"]["kind"]);
-            let found = Vec::from_iter(kinds.filter(|it| has(it, name)).map(|it| &it["enum"][0]));
-            assert_eq!(found, [meant], "{name}");
+            let mut forms = place["oneOf"].as_array().unwrap().clone();
+            let names = forms.iter_mut().map(|it| it["properties"]["kind"]["const"].take());
+            let names = Vec::from_iter(names);
+            assert!(names.iter().all(Value::is_string), "{names:?}");
+            let named = |name: &str| {
+                Vec::from_iter(
+                    (0..forms.len()).filter(|it| names[*it] == name).map(|it| &forms[it]),
+                )
+            };
+            assert_eq!(named(name), [named(meant)[0]], "{name}");
         }
-        assert!(has(&keys["random_faults"]["properties"]["kinds"]["items"], "connection-reset"));
+        let kinds = &keys["random_faults"]["properties"]["kinds"]["items"]["enum"];
+        assert!(kinds.as_array().unwrap().contains(&json!("connection-reset")));
     }
 
     #[test]
