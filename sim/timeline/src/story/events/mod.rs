@@ -8,6 +8,8 @@ mod sentinels;
 mod servers;
 mod unheard;
 
+use std::cell::OnceCell;
+
 use fencepost_models::lean::VecMap;
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::Note;
@@ -17,7 +19,7 @@ use super::focus::Focus;
 use super::machines::{Machines, Rank};
 use super::steps::{Arrow, Fate, Need, Spot, Step, Tone};
 use crate::describe::{self, View as _};
-use crate::judge::ViolationKind;
+use crate::judge::{Hold, ViolationKind};
 use crate::scenario::Outcome;
 use crate::words::capitalised;
 use crate::world::history::{Event, FaultId, Record, RecordId};
@@ -53,6 +55,8 @@ struct Teller<'t, 'o> {
     heard: VecMap<NodeId, (NodeId, Option<RecordId>)>,
     /// The last ZooKeeper session that each client has got.
     sessions: VecMap<NodeId, SessionId>,
+    /// All holds of the run. Few stories need them.
+    holds: OnceCell<Vec<Hold>>,
 }
 
 pub fn all<'o>(outcome: &'o Outcome, focus: &Focus<'o>, machines: Machines<'o>) -> Vec<Step> {
@@ -77,6 +81,7 @@ pub fn all<'o>(outcome: &'o Outcome, focus: &Focus<'o>, machines: Machines<'o>) 
         attempt: None,
         heard: VecMap::new(),
         sessions: VecMap::new(),
+        holds: OnceCell::new(),
     };
     for (id, record) in (0..=focus.end.0).map(RecordId).zip(records) {
         (teller.id, teller.record) = (id, record);

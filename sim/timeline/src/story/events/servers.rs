@@ -213,9 +213,9 @@ impl Teller<'_, '_> {
     fn uses(&self, client: NodeId, lost: &Lost<'_>) -> bool {
         let state = &self.machines.state;
         let lock = state.owners.locks.name(lost.lock);
+        let all = || self.holds.get_or_init(|| holds(state.history()));
         self.believes(client)
-            && release_of(&holds(state.history()), (client, lock), lost.grant.granted)
-                .is_none_or(|it| self.id < it)
+            && release_of(all(), (client, lock), lost.grant.granted).is_none_or(|it| self.id < it)
     }
 
     fn loss(&mut self, lost: &Lost<'_>) {
