@@ -6,11 +6,12 @@ import os
 import re
 import shlex
 import subprocess
+from pathlib import Path
 
 import in_java
 from drivers import DRIVERS, REPOSITORY, program, tried
 from record import etcd
-from trials import TRIALS
+from trials import TRIALS, Trial
 
 FOLDER = REPOSITORY / "target/cures"
 
@@ -25,6 +26,17 @@ def edited(text, edits, code=""):
 @functools.cache
 def jars(*artifacts):
     return in_java.class_path(FOLDER, artifacts) if artifacts else in_java.DEBIAN
+
+
+def faults(trial: Trial, folder: Path) -> str:
+    """Returns the option for the fault. `--faults` searches over an outage or a reset, and a plan makes it once."""
+    if not trial.once:
+        return f"--faults {trial.fault}"
+    backend = re.search(r"--on (\S+)", trial.options)
+    options = {"copies": 2, "on": backend[1] if backend else "redis", "stock": trial.stock, "time": "virtual", "max_wait": "30s"}
+    plan = {"version": 2, "seed": 0, "found_by": "named-faults", "options": options, "faults": [{"fault": trial.fault}]}
+    (folder / "plan.json").write_text(json.dumps(plan))
+    return "--plan plan.json"
 
 
 def run(trial, text, name, more=""):
@@ -43,7 +55,7 @@ def run(trial, text, name, more=""):
     options = trial.options.replace("{jars}", path.replace(":", " "))
     if "{etcd}" in options:
         options = options.replace("{etcd}", shlex.quote(etcd.server(FOLDER, driver["version"])))
-    answer = tried(folder, f"--faults {trial.fault} --stock {trial.stock} {options} {more}", command)
+    answer = tried(folder, f"{faults(trial, folder)} --stock {trial.stock} {options} {more}", command)
     (folder / "answer.json").write_text(json.dumps(answer))
     return answer
 

@@ -21,6 +21,7 @@ class Trial:
     maven: tuple = ()
     moves: str = ""  # More options for the cured run.
     unseen: str = ""  # Why the run without the cure cannot fail.
+    once: bool = False  # No search: its pass would show the output of the run without faults, or the cure is only for this moment.
 
 
 def times(answer, text):
@@ -127,7 +128,7 @@ JAVA = [
           FENCE | {"lock = Redisson.create(config).getLock": "redisson = Redisson.create(config); var lock = redisson.getFencedLock",
                    LOCK: "{code}\nif (token == null) continue;"}),
     Trial("redisson", "checkLockSyncedSlaves off", "master-dies-replica-behind", waits_out_lag, before("var lock =", "{code}"), SENTINEL,
-          options="--on sentinel --set backend.down_after=5s"),
+          options="--on sentinel --set backend.down_after=5s", once=True),
     Trial("redisson-fenced", TOKEN, "pause", loses_data, FENCE | {"long token = lock.lockAndGetToken();": "{code}"}),
     # The second copy dies in the queue. Behind it, `lock()` would ask without a break, which takes a minute of CPU time.
     Trial("redisson-fair", "fairLockWaitTimeout of 5s", "none", waits_long, before("var lock =", "{code}"),
@@ -149,7 +150,7 @@ JAVA = [
     Trial("curator-leaderselector", TOKEN, "pause", loses_data,
           FENCE | {"/leader/stock": "/stock", "throws InterruptedException {": "throws Exception {\n{code}"}, DEAF, **CURATOR),
     Trial("curator-leaderlatch", "leader stops at LOST, not at SUSPENDED", "drop-connection", loses_lock, BUILT,
-          BUILDER | {"5_000": "15_000", "println(error)": 'println("lock lost")'}, stock=10, **CURATOR),
+          BUILDER | {"5_000": "15_000", "println(error)": 'println("lock lost")'}, stock=10, once=True, **CURATOR),
     Trial("zookeeper-writelock", "holder stops when it is disconnected", "partition", loses_data,
           {"it -> {}": "event -> { {code} }"}, WORKER, stock=2, **ZOOKEEPER),
     Trial("zookeeper-writelock", "lease of 40s", "pause", within(35),
@@ -171,8 +172,9 @@ JAVA = [
     Trial("spring-integration-redis", "lease of 180s", "pause", within(175),
           {'lock = new RedisLockRegistry(connections, "locks", Duration.ofSeconds(5))': "connectionFactory = connections; var lock = {code}"}),
     Trial("quartz", "lease of 23s", "pause", within(25), PROPERTY, NODES, **QUARTZ),
+    # A restart at other moments still gives two holders, as `check` says.
     Trial("quartz", "HikariCP as the pool", "restart", two_holders, PROPERTY,
-          NODES | {'"dataSource.db.provider=hikaricp",': "", "1_000": "40_000"}, stock=1, **QUARTZ),
+          NODES | {'"dataSource.db.provider=hikaricp",': "", "1_000": "40_000"}, stock=1, once=True, **QUARTZ),
 ]
 
 # Go. A cure returns errors, so `main` and the work become functions that do so. After an error of `run`, the copy starts anew.
@@ -223,7 +225,8 @@ TRIALS = JAVA + [
           work("for range 6 { time.Sleep(2 * time.Second) }"), "--on independent", stock=2),
     # The option alone. The second copy comes too late to take the forgotten lock.
     Trial("redsync", "Extend, with WithSetNXOnExtend", "restart", loses_lock, EXTENDS | {EXTEND: "{last line}"},
-          work(f"time.Sleep(2 * time.Second)\n{EXTEND}") | before("rs :=", 'if os.Getenv("FENCEPOST_COPY") == "2" { time.Sleep(5 * time.Second) }')),
+          work(f"time.Sleep(2 * time.Second)\n{EXTEND}") | before("rs :=", 'if os.Getenv("FENCEPOST_COPY") == "2" { time.Sleep(5 * time.Second) }'),
+          once=True),
     Trial("redislock", "lease of 90s", "pause", within(85), {OBTAIN: "{code}"}),
     Trial("redislock", LOOKS, "pause", loses_data, before(OBTAIN, "askedAt, lease := time.Now(), 5*time.Second") | {"// Look.": "{code}"},
           work("time.Sleep(time.Second)\n// Look.")),
@@ -242,7 +245,7 @@ TRIALS = JAVA + [
     Trial("consul", "store checks ModifyIndex", "pause", loses_data,
           GO_FENCE | {'"fmt";': '"bytes"; "crypto/rand"; "fmt";', "SessionTTL:": "Value: me, SessionTTL:"}
           | before("lock, err :=", "me := []byte(rand.Text())"), GO | {"Timeout: 30": "Timeout: 60"}, CONSUL),
-    Trial("consul", "MonitorRetries of 10", "restart", loses_lock, {OPTIONS: "{code}"}, WATCHES, CONSUL, stock=1),
+    Trial("consul", "MonitorRetries of 10", "restart", loses_lock, {OPTIONS: "{code}"}, WATCHES, CONSUL, stock=1, once=True),
     Trial("consul", "a session without serfHealth", "none", loses_lock,
           {f"lock, err := client.LockOpts({OPTIONS})": 'ttl, done := "10s", make(chan struct{})\n{code}'} | after("lock.Unlock()", "close(done)"),
           WATCHES | before("select {", f"{{ {SUSPECTED % 'critical'} }}; {{ {SUSPECTED % 'passing'} }}"), CONSUL, stock=1),
