@@ -152,6 +152,28 @@ fn a_hunt_names_its_first_failure_with_the_faults_that_it_needs() {
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
+fn one_order_without_a_token_loses_data_and_its_plan_passes_after_the_fix() {
+    let plan = folder("order-without-token").join("bug.json");
+    let level = |options: &str, own| {
+        let options = format!("--accept overlaps --format json {options} {}", path(&plan));
+        json(&tried(&options, own))["level"].clone()
+    };
+    assert_eq!(level("--faults pause --save-plan", "work token forgets"), "loses-data");
+    assert_eq!(level("--plan", "work token forgets"), "loses-data");
+    assert_eq!(level("--plan", "work token"), "overlaps");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_hunt_pauses_a_copy_after_its_check_of_the_lock() {
+    let options = "--seeds 1 --faults delay,pause --accept overlaps --format json";
+    let report = json(&tried(options, "checks lease=5000 sleeps"));
+    assert_eq!(report["level"], "loses-data", "{report:#}");
+    assert_eq!(report["failure"]["faults"], Value::from(vec!["pause"]));
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_margins_of_a_program_follow_from_its_lease_and_its_work() {
     let limits = "--assume pause=300ms,cut=1s,clock=300ms,late-write=300ms,server-killed=never";
     let output = tried(&format!("--margins --stock 4 {limits} --format json"), "work brief");

@@ -4,7 +4,8 @@ With `token`, it sends fencing tokens. With `keep`, it never gives the lock back
 for each command. `lease=30000` sets the lease in milliseconds, which is a second otherwise. With `work` it sleeps
 before its order, and with `computes=100` it computes there for 100 rounds. With `stamps`, the lease ends by the clocks of the copies.
 With `steps`, the third piece from the end takes three steps, and the copy renews its lease after each.
-With `sleeps`, a copy that finds the lock taken sleeps for half a second.
+With `sleeps`, a copy that finds the lock taken sleeps for half a second. With `checks`, a copy orders only if it still has the lock.
+With `forgets`, the order of the last piece has no token.
 
 A search for margins starts hundreds of copies. So the worker does without `socket` and `urllib`, whose imports would
 take most of its time.
@@ -71,7 +72,9 @@ while left != 0:
         time.sleep(0.3 if "work" in sys.argv else 0)
         for _ in range(rounds):
             sum(range(400_000))
-        print(shop(f"/order?left={left - 1}" + (f"&token={token}" if "token" in sys.argv else ""), "POST"))
+        has_token = "token" in sys.argv and not ("forgets" in sys.argv and left == 1)
+        if "checks" not in sys.argv or command("GET", "lock") == str(me):
+            print(shop(f"/order?left={left - 1}" + (f"&token={token}" if has_token else ""), "POST"))
     command("EVAL", RELEASE, 1, "lock", me)
     # After the release, when another copy may have the lock already.
     print("fencepost: released")

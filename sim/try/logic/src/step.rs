@@ -90,6 +90,8 @@ pub struct Step {
     pub follows_timer: bool,
     /// Whether this request has freed the lock.
     pub is_release: bool,
+    /// Whether the copy is about to order without a token, although the shop has seen tokens.
+    pub lacks_token: bool,
     /// Whether another copy has had the lock last, and has given it back.
     pub is_next: bool,
     /// The number of answers since then that fencepost cannot tell apart.

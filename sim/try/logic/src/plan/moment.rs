@@ -40,6 +40,8 @@ pub struct Moment {
     pub work: Retired,
     /// The least values that a step must have.
     pub is_next: bool,
+    #[serde(skip_serializing_if = "format::is_default")]
+    pub lacks_token: bool,
     pub unread_answers: usize,
     pub grants: u32,
     pub writes: u32,
@@ -68,6 +70,7 @@ impl Moment {
     pub fn is_at(&self, step: &Step) -> bool {
         step.kind == self.kind
             && (step.is_next || !self.is_next)
+            && (step.lacks_token || !self.lacks_token)
             && step.unread_answers >= self.unread_answers
             && step.grants >= self.grants
             && step.writes >= self.writes

@@ -98,7 +98,7 @@ struct Least {
 }
 
 /// Returns the flags of a moment, each with its name in a file.
-fn conditions(moment: &mut Moment) -> [(&'static str, &mut bool); 14] {
+fn conditions(moment: &mut Moment) -> [(&'static str, &mut bool); 15] {
     let Kind { request, is_queued, is_renewal, .. } = &mut moment.kind;
     [
         ("to-the-shop", &mut request.is_of_shop),
@@ -115,6 +115,7 @@ fn conditions(moment: &mut Moment) -> [(&'static str, &mut bool); 14] {
         ("before-keepalive", &mut moment.is_before_keepalive),
         ("after-work", &mut moment.is_after_work.0),
         ("next-holder", &mut moment.is_next),
+        ("without-token", &mut moment.lacks_token),
     ]
 }
 

@@ -7,7 +7,9 @@
 //!
 //! After `pause`, the copy goes on when the next holder is done. After `late-write`, it goes on
 //! when the next holder has reached the same point. A look gets two pauses: until the next holder
-//! is done, and until the middle of its work. In a free run, every second `pause` follows a look.
+//! is done, and until the middle of its work.
+//!
+//! If no holder shows, a free run takes the time from a read to the next write for a hold.
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -51,8 +53,6 @@ struct Hold {
     is_hit: bool,
     /// When the copy has read the stock, if it has not ordered since.
     read: Option<SimTime>,
-    /// Its order has gone to the shop, so a later look protects nothing.
-    has_ordered: bool,
 }
 
 /// A finished hold that no fault has hit.
@@ -84,8 +84,6 @@ pub struct Holds {
     shift: u32,
     /// Whether each fault has a shift of its own, whose range is the whole hold.
     is_drawn: bool,
-    /// The number of pauses that are over.
-    pauses: u32,
     /// The shortest time between a read and its order.
     work: Option<Duration>,
     holds: VecMap<usize, Hold>,
@@ -152,14 +150,6 @@ impl Holds {
         self.looks(fault) * if self.tries_points(fault) { 2 } else { 1 }
     }
 
-    /// Returns the look at which a drawn pause begins, if it does not begin at a drawn time.
-    /// A copy that checks its lock before it writes is open to harm only after that check.
-    fn look_of_pause(&self, due: Named) -> Option<u32> {
-        let looks = self.usual_looks();
-        (due == Named::Pause && self.is_drawn && self.pauses % 2 == 1 && looks > 0)
-            .then(|| looks - self.pauses / 2 % looks)
-    }
-
     /// Follows the events.
     /// Returns the copy that the fault `due` should hit now, if this is its moment.
     pub fn observe(
@@ -175,8 +165,7 @@ impl Holds {
         let due = due?;
         // The rounds go through the looks of a hold from the last to the first.
         let look = (self.round < self.look_rounds(due))
-            .then(|| self.usual_looks() - self.round % self.looks(due))
-            .or(self.look_of_pause(due));
+            .then(|| self.usual_looks() - self.round % self.looks(due));
         let fits = |Event { copy, trigger }: &Event| {
             let Some(hold) = self.holds.get(copy).filter(|hold| hold.is_target) else {
                 return false;
@@ -188,9 +177,6 @@ impl Holds {
                     hold.is_open && !self.uses_shop && Some(hold.looks) == look
                 }
                 (Named::LateWrite, _) => false,
-                (Named::Pause, _) if look.is_some() => {
-                    hold.is_open && *trigger == Trigger::Look && Some(hold.looks) == look
-                }
                 _ => hold.is_open && *trigger == Trigger::Read && self.after_read(due).is_none(),
             }
         };
@@ -216,7 +202,6 @@ impl Holds {
                         is_target,
                         is_hit: false,
                         read: None,
-                        has_ordered: false,
                     },
                 );
                 Some(Event { copy, trigger: Trigger::Grant })
@@ -230,7 +215,6 @@ impl Holds {
             }
             Activity::Orders(copy) => {
                 self.uses_shop = true;
-                self.holds.entry(copy).and_modify(|hold| hold.has_ordered = true);
                 if let Some(hold) = self.holds.get_mut(&copy)
                     && let Some(read) = hold.read.take()
                     && !hold.is_hit
@@ -241,7 +225,7 @@ impl Holds {
                 Some(Event { copy, trigger: Trigger::Order })
             }
             Activity::Looks(copy) => {
-                self.holds.get_mut(&copy).filter(|hold| !hold.has_ordered)?.looks += 1;
+                self.holds.get_mut(&copy)?.looks += 1;
                 Some(Event { copy, trigger: Trigger::Look })
             }
             Activity::Left(copy) => {
@@ -259,9 +243,6 @@ impl Holds {
 
     /// Returns when a fault begins if no event brings its moment, and the copy that it hits.
     pub fn next_time(&self, due: Named) -> Option<Timer> {
-        if self.look_of_pause(due).is_some() {
-            return None;
-        }
         let targets = self.holds.iter().filter(|(_, hold)| hold.is_target && hold.is_open);
         if self.uses_shop {
             let after = self.after_read(due)?;
@@ -337,7 +318,6 @@ impl Holds {
     /// A round of a fault is over. Returns whether the fault has another one.
     /// It counts the round, and starts at 0 again after the last one.
     pub fn has_next_round(&mut self, fault: Named, trigger: Trigger) -> bool {
-        self.pauses += u32::from(fault == Named::Pause);
         let points = if self.tries_points(fault) { POINTS.len() as u32 } else { 0 };
         if points > 0 && self.length_at_fault.is_none() {
             // Without a sample, the fault began at an unknown point.
@@ -452,23 +432,6 @@ mod tests {
             Some((210, 0, Trigger::Look))
         );
         assert!(!holds.has_next_round(Named::LateWrite, Trigger::Look));
-    }
-
-    #[test]
-    fn every_second_drawn_pause_follows_the_last_look_before_the_order() {
-        let hold = |at: u64| {
-            let steps = [Acquired(0), Reads(0), Looks(0), Orders(0), Looks(0), Left(0)];
-            Vec::from_iter([0, 10, 110, 111, 112, 113].map(|it| at + it).into_iter().zip(steps))
-        };
-        let events = [hold(0), hold(200)].concat();
-        let (mut holds, mut random) = (Holds::new(0, false), Random::new(0, 0));
-        for follows_look in [false, true, false, true] {
-            holds.draw_moment(1, &mut random);
-            let (at, copy, trigger) = first(&mut holds, Named::Pause, &events).unwrap();
-            assert_eq!((at == 310, trigger == Trigger::Look), (follows_look, follows_look));
-            holds.hit(copy);
-            assert!(!holds.has_next_round(Named::Pause, trigger));
-        }
     }
 
     #[test]

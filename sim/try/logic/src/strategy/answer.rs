@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use fencepost_search::words::result;
 use fencepost_world::judge::Level;
+use fencepost_world::words::count;
 
 use super::results::NO_FAULT_NEEDED;
 use super::runner::Judged;
@@ -40,6 +41,12 @@ pub struct Answer {
 }
 
 impl Answer {
+    /// Adds further faults that a pass has survived to its extent.
+    pub(super) fn add_faults(&mut self, faults: u64, how: &str) {
+        let extent = self.extent.get_or_insert_with(|| "the faults in a row".to_owned());
+        *extent += &format!("; then {} {how}", count(faults, "fault", "faults"));
+    }
+
     /// Warns if a pass rests on one run of named faults.
     pub(super) fn with_warning_of_single_try(mut self) -> Self {
         let Judged { log, findings } = &*self.run;
@@ -104,6 +111,9 @@ fn cause(Judged { log, findings }: &Judged, settings: &Settings) -> Option<Strin
             format!("{} That {result}, in a run with {} faults.", log.sentence(last), before.len())
         }
         // The user's check comes after all faults.
+        [first, _] if worst.kind == VERIFY => {
+            format!("{} That or the next fault {result}.", log.sentence(first))
+        }
         [first, later @ ..] if worst.kind == VERIFY && !later.is_empty() => {
             format!("{} That or one of {} later faults {result}.", log.sentence(first), later.len())
         }

@@ -7,8 +7,6 @@
 
 use std::sync::Arc;
 
-use fencepost_world::words::count;
-
 use super::answer::Answer;
 use super::reading::reading_of_holds;
 use super::runner::{RunError, Runner, run_unless_stopped};
@@ -51,9 +49,7 @@ pub fn confirm_pass(
         if faults == 0 {
             pass.gap = Some("faults while all copies run freely: fencepost saw no holder to hit");
         } else {
-            let extent = pass.extent.get_or_insert_with(|| "the faults in a row".to_owned());
-            *extent +=
-                &format!("; then {} while all copies ran freely", count(faults, "fault", "faults"));
+            pass.add_faults(faults, "while all copies ran freely");
         }
         pass.doubts.extend(
             found.all.into_iter().find(|it| it.is_excused).into_iter().flat_map(|it| it.doubts),

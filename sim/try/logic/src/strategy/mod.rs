@@ -17,12 +17,15 @@
 //! sizes, cases, races, near_misses   list attempts   relevance which moments a fault meets
 //! measure    the baseline                            moments   its moments
 //! late       single late messages, under the load's own concurrency
+//! smallest   the worst result of a search, with its least fault
+//! before_writes  a named pause or late write once more, after the last check of the lock
 //! free_runs  the named faults once more, while no copy is held back
 //! reading    how to find the holds of a program that prints no lines
 //! ```
 
 mod ahead;
 mod answer;
+mod before_writes;
 mod cases;
 mod confirm;
 mod free_runs;
@@ -46,6 +49,7 @@ mod search;
 mod seeds;
 mod shrink;
 mod sizes;
+mod smallest;
 mod summary;
 mod sweep;
 mod timers;
@@ -58,7 +62,7 @@ pub use self::measure::baseline;
 pub use self::reading::learn_reading;
 pub use self::replay::{Measuring, measure_and_replay, replay};
 pub use self::runner::{Judged, RunError, Runner, Task, run};
-pub use self::seeds::{Seed, Seeds, seeds};
+pub use self::seeds::{Seed, Seeds, hunt, seeds};
 pub use self::summary::GroupResult;
 pub use self::verdict::{Scope, after_named, case_names, first_plan, verdict};
 

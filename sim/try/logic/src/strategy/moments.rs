@@ -199,6 +199,7 @@ fn unpipelined(mut steps: Vec<&Step>) -> BTreeSet<&Kind> {
 
 /// Returns the first step of each kind. A holder's step also counts where the least of the lease is
 /// left: latest in a hold, after the longest silence, and at the last of several servers.
+/// An order also counts where no token protects it, however seldom that is.
 fn first_and_last(steps: &[&Step], is_role: bool) -> Vec<Moment> {
     let releases =
         BTreeSet::from_iter(steps.iter().filter(|it| it.is_release).map(|it| (it.copy, it.at)));
@@ -223,7 +224,9 @@ fn first_and_last(steps: &[&Step], is_role: bool) -> Vec<Moment> {
             ..Moment::default()
         };
         let later = with_least_lease(&earliest, &same, is_role);
-        for moment in [earliest].into_iter().chain(later) {
+        let lacks_token = same.iter().any(|it| it.lacks_token);
+        let unfenced = lacks_token.then(|| Moment { lacks_token, ..earliest.clone() });
+        for moment in [earliest].into_iter().chain(later).chain(unfenced) {
             let latest = same.iter().rfind(|it| moment.is_at(it)).map_or(0, |it| it.grants);
             moments.push(Moment { grants: if has_time { latest.min(WARM) } else { 0 }, ..moment });
         }

@@ -18,9 +18,10 @@ use super::reading::reading_of_holds;
 use super::relevance::moments_of;
 use super::results::{doubt_of, worst};
 use super::rounds::{Player, Survey, Wanted};
-use super::runner::{self, RunError, Runner, run_unless_stopped};
+use super::runner::{self, Judged, RunError, Runner, run_unless_stopped};
 use super::search::Search;
-use super::verdict::{first_plan, smallest};
+use super::smallest::smallest;
+use super::verdict::first_plan;
 use crate::checkers::{Doubt, doubt, has_nothing_to_judge};
 use crate::log::{AttemptRecord, Log};
 use crate::plan::{Attempt, Baseline, Faults, Late, Moment, Plan, Series, Writes};
@@ -97,7 +98,7 @@ pub fn replay(runner: &dyn Runner, plan: &Plan) -> Result<Answer, RunError> {
     }
     let mut run = runner::run(runner, plan)?;
     let settings = runner.settings();
-    if let Some(renewed) = with_new_writes(runner, &run.log)? {
+    if let Some(renewed) = with_new_writes(runner, &run.log)?.or_else(|| at_any_order(&run)) {
         run = runner::run(runner, &renewed)?;
     }
     let run = Arc::new(run);
@@ -239,6 +240,16 @@ fn with_new_writes(runner: &dyn Runner, log: &Log) -> Result<Option<Plan>, RunEr
         let baseline = Arc::new(Baseline { writes, ..Baseline::clone(&series.baseline) });
         log.plan.with(Faults::AtMoments(Series { baseline, ..series.clone() }))
     }))
+}
+
+/// Returns the plan with its faults at any order, if it has waited in vain for one without a token.
+/// The fix for that failure leaves no such order.
+fn at_any_order(Judged { log, findings }: &Judged) -> Option<Plan> {
+    let mut series = log.plan.series()?.clone();
+    let has_waited = series.attempts.iter().any(|it| it.moment.lacks_token);
+    let is_fixed = !findings.has_failed && !log.observations.shop.has_order_without_token;
+    series.attempts.iter_mut().for_each(|it| it.moment.lacks_token = false);
+    (has_waited && is_fixed).then(|| log.plan.with(Faults::AtMoments(series)))
 }
 
 /// An attempt that follows the clock misses its step after the least change of the program.

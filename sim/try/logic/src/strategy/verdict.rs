@@ -8,38 +8,29 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use fencepost_core::lean::Order as _;
 use fencepost_product::Group;
-use fencepost_search::table::{self, ALL_LIMITS, EVERYDAY, PAUSE};
+use fencepost_search::table::{self, ALL_LIMITS, PAUSE};
 use fencepost_search::words::result;
-use fencepost_search::{Facts, Limits, Sum};
+use fencepost_search::{Facts, Limits};
 use fencepost_world::judge::Level;
 
 use super::answer::Answer;
+use super::before_writes::{enough_for_rival, try_before_writes};
 use super::free_runs::confirm_pass;
 use super::gate::{longest_stop, outages_by_name, play_rounds};
-use super::results::{CaseResults, FaultResult, worst};
+use super::results::CaseResults;
 use super::rounds::Wanted;
 use super::runner::{self, Judged, RunError, Runner};
 use super::search::Search;
-use super::shrink::{shrink, with_least_stock};
+use super::shrink::shrink;
 use super::sizes;
+use super::smallest::{LEAST_FAULTS, smallest};
 use super::summary::{self, GroupResult};
 use crate::checkers::{Doubt, Evidence, SOLD_OUT, check, doubt};
 use crate::lease::{Expiry, LONGEST_LEASE};
 use crate::log::Log;
-use crate::plan::{Attempt, Faults, Named, Plan, Series, Until};
+use crate::plan::{Faults, Named, Plan};
 use crate::time::{Time, size_in_words};
-
-/// A failure is shown with this size if that is enough.
-const SMALL: Duration = Duration::from_millis(300);
-
-/// So many failures of one run are tried alone.
-/// A program with a race can fail in an attempt that is not the cause.
-const MOST_SUSPECTS: usize = 4;
-
-/// A smaller plan keeps a fault, since the search has had its run without faults already.
-const LEAST_FAULTS: usize = 1;
 
 /// A leader that sells once a second needs this stock for the longest lease.
 const MOST_STOCK: u64 = 1_000;
@@ -186,6 +177,7 @@ pub fn verdict(
             answer.gap =
                 Some("runs in which no copy is held back, for the faults that `--seeds` lacks");
         }
+        let answer = try_before_writes(runner, left.named(), answer)?;
         return confirm_pass(runner, calm, then, answer);
     }
     Ok(answer)
@@ -199,8 +191,9 @@ fn single_try(runner: &dyn Runner, first: &Judged, named: &Plan) -> Result<Answe
 
 fn after_single_try(runner: &dyn Runner, run: &Arc<Judged>) -> Result<Answer, RunError> {
     let plan = Plan { is_for_rounds: false, ..run.log.plan.clone() };
-    let answer = confirm_pass(runner, &run.log, &plan, Answer::of(run.clone(), runner.settings()))?;
-    Ok(answer.with_warning_of_single_try())
+    let answer = Answer::of(run.clone(), runner.settings());
+    let answer = try_before_writes(runner, plan.named(), answer)?;
+    Ok(confirm_pass(runner, &run.log, &plan, answer)?.with_warning_of_single_try())
 }
 
 fn run_named(runner: &dyn Runner, first: &Judged, named: &Plan) -> Result<Arc<Judged>, RunError> {
@@ -411,11 +404,16 @@ fn long_faults(
     if all.log.span.time == Time::Real || search.is_decided(Group::Everyday) {
         return Ok(answer(all));
     }
-    let can_outlast_lease =
-        matches!(baseline.expiry, Expiry::After(lease) if lease <= LONGEST_LEASE);
+    let outlasts_lease = match baseline.expiry {
+        Expiry::After(lease) if lease <= LONGEST_LEASE => Some(sizes::reach(&PAUSE, baseline)),
+        _ => enough_for_rival(&all.log),
+    };
     let can_aim_at_order = search.obstacle.is_none() && baseline.uses_shop;
-    if can_outlast_lease && can_aim_at_order && level < Level::LosesData {
-        let results = pauses_until_rival(search, sizes::reach(&PAUSE, baseline))?.results;
+    if let Some(most) = outlasts_lease
+        && can_aim_at_order
+        && level < Level::LosesData
+    {
+        let results = pauses_until_rival(search, most)?.results;
         let worse =
             results.iter().filter(|it| it.has_failed && (!has_failed || it.level() > level));
         if let Some(worse) = smallest(search, worse.collect())? {
@@ -430,54 +428,4 @@ fn pauses_until_rival(search: &Search<'_>, most: Duration) -> Result<CaseResults
     let mut runs = search.runs(Named::Pause.name());
     runs.make(sizes::until_rival(&PAUSE, most, &search.baseline))?;
     Ok(runs.case)
-}
-
-/// Returns a run with the worst of these results, and with as little of a fault as that needs.
-/// `None` if no result has a violation, or if the worst one has not kept its run.
-pub fn smallest(
-    search: &Search<'_>,
-    mut all: Vec<&FaultResult>,
-) -> Result<Option<Answer>, RunError> {
-    all.retain(|it| !it.kinds.is_empty());
-    let Some(worst) = worst(all.iter().copied()) else { return Ok(None) };
-    let Some(run) = worst.run.clone() else { return Ok(None) };
-    // These searches have found their smallest run already.
-    if run.log.plan.rounds().is_some() || run.log.plan.late().is_some() {
-        return Ok(Some(Answer {
-            doubts: Vec::new(),
-            ..Answer::of(run, search.runner.settings())
-        }));
-    }
-    all.retain(|it| it.level() == worst.level() && it.has_failed);
-    all.order_by_key(|it| (it.size, !it.attempt.moment.is_before_write()));
-    let guesses =
-        all.into_iter().take(MOST_SUSPECTS).flat_map(|it| alone(it, &search.first.log.plan));
-    let mut run = match worst.has_failed {
-        true => shrink(search.runner, run, worst.level(), &Vec::from_iter(guesses), LEAST_FAULTS)?,
-        false => run,
-    };
-    if worst.has_failed && run.log.plan.stock > search.first.log.plan.stock {
-        run = with_least_stock(search.runner, run)?;
-    }
-    Ok(Some(Answer { doubts: Vec::new(), ..Answer::of(run, search.runner.settings()) }))
-}
-
-/// Returns the plans with only the attempt of a failure, the smaller fault first.
-/// They have the user's stock, as `without_faults` has. The rivals come as in the failed run.
-fn alone(failure: &FaultResult, without_faults: &Plan) -> Vec<Plan> {
-    let FaultResult { attempt, size: reached_size, plan, .. } = failure;
-    let Some(series) = plan.as_ref().and_then(|it| it.series()) else { return Vec::new() };
-    let is_single =
-        attempt.cut.is_zero() && attempt.slow == Sum::default() && attempt.until == Until::Size;
-    let may_be_smaller = is_single
-        && table::has_margin(&attempt.row)
-        && SMALL < *reached_size
-        && *reached_size <= EVERYDAY;
-    let with_size = |size| {
-        let attempts = vec![Attempt { size, ..attempt.clone() }];
-        let baseline = series.baseline.clone();
-        without_faults.with(Faults::AtMoments(Series { attempts, most: None, baseline, ..*series }))
-    };
-    let as_planned = with_size(attempt.size);
-    if may_be_smaller { vec![with_size(Some(SMALL)), as_planned] } else { vec![as_planned] }
 }

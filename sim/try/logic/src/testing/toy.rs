@@ -27,6 +27,8 @@ pub struct Toy {
     pub is_fenced: bool,
     /// Whether a copy releases the lock before it orders.
     pub releases_early: bool,
+    /// Whether a copy drops its order if its lease has run out during the work.
+    pub checks_lease: bool,
 }
 
 /// What a copy does next.
@@ -114,6 +116,7 @@ impl Program<'_> {
         }
         let is_paused =
             self.stage.in_force().any(|it| matches!(it, Action::Pause { node } if node == name));
+        let has_lock = self.lock.is_some_and(|(owner, _)| owner == copy);
         match self.next[copy] {
             Next::Arrive(it) if !self.is_blocked(name, it) => {
                 let is_taken = self.serve(copy, it);
@@ -122,6 +125,9 @@ impl Program<'_> {
             }
             _ if is_paused => false,
             Next::Begin(it) => self.say(copy, &format!("before {it}"), Next::Send(it)),
+            Next::Sleep(until, ORDER) if until <= now && self.toy.checks_lease && !has_lock => {
+                self.say(copy, "released", Next::Begin("DEL"))
+            }
             Next::Sleep(until, it) if until <= now => {
                 self.say(copy, &format!("before {it}"), Next::Send(it))
             }

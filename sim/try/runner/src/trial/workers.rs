@@ -166,7 +166,7 @@ impl Workers<'_> {
         replay: &dyn Fn(u64, &[Trouble]) -> String,
     ) -> Result<Hunt, TrialError> {
         let plan = self.trials.program.settings.plan();
-        let found = strategy::seeds(self, &plan, first.run.clone(), seeds).map_err(own)?;
+        let found = strategy::hunt(self, &plan, first.run.clone(), seeds).map_err(own)?;
         let mut failure =
             found.failure.map(|it| self.trials.trial(Answer::of(it, self.settings())));
         if let Some(trial) = failure.as_mut().filter(|_| !self.trials.takes_real_time()) {

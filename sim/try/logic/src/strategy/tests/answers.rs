@@ -18,7 +18,7 @@ use crate::testing::{
 };
 use crate::time::Time;
 
-const UNFENCED: Toy = Toy { is_fenced: false, releases_early: false };
+const UNFENCED: Toy = Toy { is_fenced: false, releases_early: false, checks_lease: false };
 const FENCED: Toy = Toy { is_fenced: true, ..UNFENCED };
 const EARLY: Toy = Toy { releases_early: true, ..UNFENCED };
 
@@ -393,6 +393,28 @@ fn free_runs_follow_a_single_try_unless_nothing_resets_the_data() {
             crate::strategy::after_named(&runner, Arc::new(once), everyday(), false).unwrap();
         assert_eq!(answer.warnings.iter().any(|it| it.contains("only once")), leaves_data);
         assert_eq!(runner.plans.take().iter().any(|it| it.is_free_run()), !leaves_data);
+    }
+}
+
+#[test]
+fn a_named_pause_also_comes_after_a_check_of_the_lease() {
+    for (toy, expected) in [(UNFENCED, (true, LosesData)), (FENCED, (false, Overlaps))] {
+        let runner = Toy { checks_lease: true, ..toy }.runner();
+        let runner = with(runner, |it| it.settings.accept = vec![TwoHolders, StaleWrite]);
+        let once = Arc::new(run(&runner, &named(&[Named::Pause])).unwrap());
+        assert!(!once.findings.has_failed, "the check stops a copy that was paused at its read");
+        let hunt = crate::strategy::hunt(&runner, &once.log.plan, once.clone(), &(0..2)).unwrap();
+        assert_eq!([hunt.failure.is_some(), hunt.all[0].has_failed], [!toy.is_fenced; 2]);
+        let alone = crate::strategy::after_named(&runner, once, everyday(), false).unwrap();
+        let (scope, then) = (Scope::Cases(Vec::new()), named(&[Named::Crash, Named::Pause]));
+        let in_search = verdict(&runner, &first(&runner), (&scope, everyday()), &then).unwrap();
+        for answer in [alone, in_search] {
+            assert_eq!(answer.run.findings.rank(), expected);
+            match toy.is_fenced {
+                true => assert!(answer.extent.unwrap().contains("2 faults at the steps before")),
+                false => assert!(replayed(&runner, &answer.run).run.findings.has_failed),
+            }
+        }
     }
 }
 

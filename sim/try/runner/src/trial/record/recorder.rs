@@ -260,6 +260,15 @@ impl Recorder {
         }
     }
 
+    /// A copy is about to send a request to the shop.
+    pub fn before_shop(&mut self, copy: usize, request: ShopRequest) {
+        let shop = &self.observations.shop;
+        let lacks_token = (shop.has_token_on_read || shop.has_token_on_order)
+            && matches!(request, ShopRequest::Write { token: None, .. });
+        let request = self.request_of(&Message::Shop(request));
+        self.steps.before_shop(copy, request, lacks_token, &self.lock.borrow());
+    }
+
     /// A request of a copy goes to the shop.
     pub fn shop_request(&mut self, copy: usize, request: ShopRequest, world: &mut Live<'_>) {
         let shop = &mut self.observations.shop;

@@ -102,6 +102,16 @@ impl Steps {
         }
     }
 
+    pub fn before_shop(
+        &mut self,
+        copy: usize,
+        request: Request,
+        lacks_token: bool,
+        lock: &LockTracker,
+    ) {
+        self.add(copy, lock.now, Phase::BeforeSending, request, lock).lacks_token = lacks_token;
+    }
+
     pub fn sent(
         &mut self,
         copy: usize,
@@ -201,6 +211,7 @@ impl Steps {
             server: latest.server.clone(),
             follows_timer,
             is_release: false,
+            lacks_token: false,
             is_next,
             unread_answers: latest.unread_answers,
             own_grants: latest.grants,

@@ -77,7 +77,13 @@ impl Hunt {
     ) -> Self {
         let failure = failure.map(|trial| {
             let plan = &trial.log().plan;
-            let troubles = Vec::from_iter(plan.named().iter().copied().filter_map(Trouble::of));
+            // The plan of a search has attempts, each with the name of its fault.
+            let attempts = plan.series().map_or(&[][..], |it| &it.attempts);
+            let asked = first.log().plan.named().iter();
+            let searched =
+                asked.filter(|named| attempts.iter().any(|it| it.row.name == named.name()));
+            let needed = plan.named().iter().chain(searched);
+            let troubles = Vec::from_iter(needed.copied().filter_map(Trouble::of));
             Failure {
                 seed: plan.seed,
                 faults: troubles.iter().map(|trouble| trouble.as_str()).collect(),

@@ -65,7 +65,7 @@ impl Harness<'_> {
         for http in new {
             let request = self.recorder.request_of(&Message::Shop(http.request));
             self.note_escape(&http, request.is_order());
-            self.recorder.steps.before(http.copy, request, &self.recorder.lock.borrow());
+            self.recorder.before_shop(http.copy, http.request);
             let requests = self
                 .scheduler
                 .reads_requests()
