@@ -166,10 +166,14 @@ fn one_order_without_a_token_loses_data_and_its_plan_passes_after_the_fix() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_hunt_pauses_a_copy_after_its_check_of_the_lock() {
-    let options = "--seeds 1 --faults delay,pause --accept overlaps --format json";
-    let report = json(&tried(options, "checks lease=5000 sleeps"));
+    let (plan, own) = (folder("hunt-after-check").join("bug.json"), "checks lease=5000 sleeps");
+    let options = "--seeds 1 --faults delay,pause --accept overlaps --format json --save-plan";
+    let report = json(&tried(&format!("{options} {}", path(&plan)), own));
     assert_eq!(report["level"], "loses-data", "{report:#}");
     assert_eq!(report["failure"]["faults"], Value::from(vec!["pause"]));
+    assert!(report["warnings"].to_string().contains("No seed failed by itself"), "{report:#}");
+    let again = json(&tried(&format!("--format json --plan {}", path(&plan)), own));
+    assert_eq!(again["level"], "loses-data", "{again:#}");
 }
 
 #[test]

@@ -180,7 +180,7 @@ pub fn whereabouts(steps: &[Step], copy: usize, place: usize) -> String {
             format!("between {last} and its answer")
         }
         (_, Some(last), Some(next)) if last == next => {
-            format!("after {last} and before it sent that again")
+            format!("after {last} and before the next one")
         }
         (_, Some(last), Some(next)) => format!("after {last} and before {next}"),
         (_, Some(last), None) => format!("after {last}"),

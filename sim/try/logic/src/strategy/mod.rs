@@ -6,7 +6,7 @@
 //!
 //! ```text
 //! verdict    a plain `try`, `--assume`, and cases    margins   `--margins`
-//! seeds      `--seeds`                               replay    `--plan`
+//! hunt       `--seeds`                               replay    `--plan`
 //! answer     the run that a report shows             shrink    makes its plan smaller
 //! confirm    the two requests that have lost data    ahead     tasks on spare cores
 //! gate       which scheduler makes which fault       rounds/   two jobs that meet, and a probe
@@ -16,6 +16,7 @@
 //! runs       makes a list of attempts                results   the result of one
 //! sizes, cases, races, near_misses   list attempts   relevance which moments a fault meets
 //! measure    the baseline                            moments   its moments
+//! seeds      one plan under many seeds
 //! late       single late messages, under the load's own concurrency
 //! smallest   the worst result of a search, with its least fault
 //! before_writes  a named pause or late write once more, after the last check of the lock
@@ -30,6 +31,7 @@ mod cases;
 mod confirm;
 mod free_runs;
 mod gate;
+mod hunt;
 mod late;
 mod margin;
 mod margins;
@@ -57,12 +59,13 @@ mod verdict;
 
 pub use self::answer::Answer;
 pub use self::confirm::collision;
+pub use self::hunt::{Hunt, HuntFailure, hunt};
 pub use self::margins::{CaseResult, MarginResult, Margins, margins};
 pub use self::measure::baseline;
 pub use self::reading::learn_reading;
 pub use self::replay::{Measuring, measure_and_replay, replay};
 pub use self::runner::{Judged, RunError, Runner, Task, run};
-pub use self::seeds::{Seed, Seeds, hunt, seeds};
+pub use self::seeds::{Seed, Seeds, seeds};
 pub use self::summary::GroupResult;
 pub use self::verdict::{Scope, after_named, case_names, first_plan, verdict};
 

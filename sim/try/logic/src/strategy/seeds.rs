@@ -10,8 +10,6 @@ use std::time::Duration;
 
 use fencepost_world::judge::ViolationKind;
 
-use super::answer::Answer;
-use super::before_writes::try_before_writes;
 use super::runner::{self, Judged, RunError, Runner, each};
 use super::shrink::shrink;
 use crate::checkers::{Doubt, without_failure_of_model};
@@ -36,7 +34,7 @@ pub struct Seed {
 
 impl Seed {
     /// `None` for a run that the user has broken off.
-    fn of(Judged { log, findings }: &Judged) -> Option<Self> {
+    pub(super) fn of(Judged { log, findings }: &Judged) -> Option<Self> {
         let excused = without_failure_of_model(findings, log);
         let findings = excused.as_ref().unwrap_or(findings);
         (log.span.end != End::Interrupted).then(|| Self {
@@ -57,28 +55,6 @@ pub struct Seeds {
     pub all: Vec<Seed>,
     /// The first seed that fails, with only the faults that it needs.
     pub failure: Option<Arc<Judged>>,
-}
-
-/// Runs [`seeds`]. None of them pauses a copy just before its write, so if all pass, the first seed
-/// gets these faults too. `--faults` with that seed finds the same failure.
-pub fn hunt(
-    runner: &dyn Runner,
-    plan: &Plan,
-    first: Arc<Judged>,
-    range: &Range<u64>,
-) -> Result<Seeds, RunError> {
-    let mut found = seeds(runner, plan, first.clone(), range)?;
-    if found.failure.is_some() || first.findings.has_failed {
-        return Ok(found);
-    }
-    let run = try_before_writes(runner, plan.named(), Answer::of(first, runner.settings()))?.run;
-    if let Some((seed, failed)) = found.all.first_mut().zip(Seed::of(&run))
-        && failed.has_failed
-    {
-        *seed = failed;
-        found.failure = Some(run);
-    }
-    Ok(found)
 }
 
 /// `first` is the run of `plan` with the first seed.

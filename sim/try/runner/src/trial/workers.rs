@@ -13,12 +13,12 @@ use fencepost_try_logic::checkers::collision::{Collision, pairs};
 use fencepost_try_logic::log::Log;
 use fencepost_try_logic::plan::{Attempt, Faults, Moment, Plan, Series};
 use fencepost_try_logic::settings::Settings;
-use fencepost_try_logic::strategy::{self, Answer, RunError, Runner, Scope, Task};
+use fencepost_try_logic::strategy::{self, Answer, HuntFailure, RunError, Runner, Scope, Task};
 
 use super::error::TrialError;
 use super::outcome::Trial;
 use super::readable::readable;
-use super::report::hunt::Hunt;
+use super::report::hunt::{Failure, Hunt};
 use super::report::margins::Margins;
 use super::saved::{SavedPlan, names};
 use super::secrets::Secrets;
@@ -166,14 +166,19 @@ impl Workers<'_> {
         replay: &dyn Fn(u64, &[Trouble]) -> String,
     ) -> Result<Hunt, TrialError> {
         let plan = self.trials.program.settings.plan();
-        let found = strategy::hunt(self, &plan, first.run.clone(), seeds).map_err(own)?;
-        let mut failure =
-            found.failure.map(|it| self.trials.trial(Answer::of(it, self.settings())));
-        if let Some(trial) = failure.as_mut().filter(|_| !self.trials.takes_real_time()) {
-            let again = (!self.is_stopped()).then(|| self.again(trial)).transpose()?;
+        let limits = Assumed::everyday().for_search();
+        let found = strategy::hunt(self, &plan, &first.run, seeds, &limits).map_err(own)?;
+        let Some(HuntFailure { answer, seed, faults }) = found.failure else {
+            return Ok(Hunt::of(first, seeds, found.all, None));
+        };
+        let mut trial = self.trials.trial(answer);
+        if !self.trials.takes_real_time() {
+            let again = (!self.is_stopped()).then(|| self.again(&trial)).transpose()?;
             again.filter(|_| !self.is_stopped()).map(|it| trial.compare_with(&it));
         }
-        Ok(Hunt::of(first, seeds, found.all, failure.as_ref(), replay))
+        let troubles = Vec::from_iter(faults.into_iter().filter_map(Trouble::of));
+        let failure = Failure::of(&trial, seed, &troubles, replay(seed, &troubles));
+        Ok(Hunt::of(first, seeds, found.all, Some(failure)))
     }
 
     fn judged(&self, plan: &Plan) -> Result<Arc<strategy::Judged>, TrialError> {

@@ -403,7 +403,8 @@ fn a_named_pause_also_comes_after_a_check_of_the_lease() {
         let runner = with(runner, |it| it.settings.accept = vec![TwoHolders, StaleWrite]);
         let once = Arc::new(run(&runner, &named(&[Named::Pause])).unwrap());
         assert!(!once.findings.has_failed, "the check stops a copy that was paused at its read");
-        let hunt = crate::strategy::hunt(&runner, &once.log.plan, once.clone(), &(0..2)).unwrap();
+        let hunt =
+            crate::strategy::hunt(&runner, &once.log.plan, &once, &(0..2), &everyday()).unwrap();
         assert_eq!([hunt.failure.is_some(), hunt.all[0].has_failed], [!toy.is_fenced; 2]);
         let alone = crate::strategy::after_named(&runner, once, everyday(), false).unwrap();
         let (scope, then) = (Scope::Cases(Vec::new()), named(&[Named::Crash, Named::Pause]));

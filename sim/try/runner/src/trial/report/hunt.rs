@@ -66,34 +66,33 @@ pub struct Failure {
     second_run: Option<(&'static str, String)>,
 }
 
+impl Failure {
+    /// `replay` is the command with this seed and these faults.
+    pub(in crate::trial) fn of(
+        trial: &Trial,
+        seed: u64,
+        troubles: &[Trouble],
+        replay: String,
+    ) -> Self {
+        Self {
+            seed,
+            faults: troubles.iter().map(|trouble| trouble.as_str()).collect(),
+            replays: trial.context.replays,
+            replay,
+            plan: SavedPlan::of(&trial.log().saved_plan(), trial),
+            kinds: trial.outcome.verdict.kinds(),
+            second_run: replayed(trial),
+        }
+    }
+}
+
 impl Hunt {
-    /// `failure` is the shrunk run of the first seed that fails. `replay` writes the command for a seed and its faults.
     pub(in crate::trial) fn of(
         first: &Trial,
         seeds: &Range<u64>,
         all: Vec<Seed>,
-        failure: Option<&Trial>,
-        replay: &dyn Fn(u64, &[Trouble]) -> String,
+        failure: Option<Failure>,
     ) -> Self {
-        let failure = failure.map(|trial| {
-            let plan = &trial.log().plan;
-            // The plan of a search has attempts, each with the name of its fault.
-            let attempts = plan.series().map_or(&[][..], |it| &it.attempts);
-            let asked = first.log().plan.named().iter();
-            let searched =
-                asked.filter(|named| attempts.iter().any(|it| it.row.name == named.name()));
-            let needed = plan.named().iter().chain(searched);
-            let troubles = Vec::from_iter(needed.copied().filter_map(Trouble::of));
-            Failure {
-                seed: plan.seed,
-                faults: troubles.iter().map(|trouble| trouble.as_str()).collect(),
-                replays: trial.context.replays,
-                replay: replay(plan.seed, &troubles),
-                plan: SavedPlan::of(plan, trial),
-                kinds: trial.outcome.verdict.kinds(),
-                second_run: replayed(trial),
-            }
-        });
         let mut hunt = Self {
             title: first.scenario.title.clone(),
             range: show_range(seeds),
