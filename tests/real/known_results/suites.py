@@ -113,7 +113,9 @@ def of_programs():
         with tempfile.TemporaryDirectory() as folder:
             shutil.copytree(HERE / "programs", folder, dirs_exist_ok=True)
             subprocess.run(["sh", "-ec", program.get("prepare", "")], cwd=folder, check=True)
-            command = [fencepost, "try", "--repeat=1", "--format=json", *shlex.split(program["try"])]
+            arguments = shlex.split(program["try"])
+            once = [] if "--seeds" in arguments else ["--repeat=1"]
+            command = [fencepost, "try", *once, "--format=json", *arguments]
             code, output, errors = carry_out(command, folder, environment, program.get("stop_at"))
         report = json.loads(output or "{}")
         level = report.get("level")
