@@ -90,7 +90,7 @@ pub use fencepost_scenario::{corpus, determinism, own, scenario};
 pub use fencepost_scenario::{seeds, shrink, story};
 #[cfg(all(feature = "serve", unix))]
 #[doc(hidden)]
-pub use fencepost_serve::{processes, serve};
+pub use fencepost_serve::{self as serve, processes};
 #[cfg(all(feature = "try", target_os = "linux"))]
 #[doc(inline)]
 pub use fencepost_try_runner::trial;

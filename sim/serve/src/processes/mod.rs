@@ -21,9 +21,10 @@ use std::process::{Child, Command, ExitStatus};
 use std::rc::Rc;
 use std::time::Duration;
 
+use fencepost_world::history::Event;
+
 use self::direct::Direct;
 use self::reaper::Reaper;
-use crate::world::history::Event;
 
 /// A longer line is cut into several.
 const MOST_LINE_BYTES: usize = 16 * 1024;

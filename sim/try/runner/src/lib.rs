@@ -5,6 +5,6 @@
 use fencepost_check::check;
 use fencepost_report::{hunt, report, writing};
 use fencepost_scenario::{backends, judge, own, owners, scenario, seeds, world};
-use fencepost_serve::{processes, serve};
+use fencepost_serve::{self as serve, processes};
 
 pub mod trial;

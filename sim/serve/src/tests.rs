@@ -1,9 +1,8 @@
 //! A codec must not depend on how TCP cuts the bytes.
 
+use fencepost_scenario::backends::protocol::Decoded;
+use fencepost_scenario::scenario::Backend;
 use proptest::prelude::*;
-
-use crate::backends::protocol::Decoded;
-use crate::scenario::Backend;
 
 /// Feeds the bytes in pieces of the size `cut`. Returns the messages and the immediate answers.
 fn decoded(backend: &str, bytes: &[u8], cut: usize) -> (Vec<Decoded>, Vec<u8>) {

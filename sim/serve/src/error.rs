@@ -3,8 +3,9 @@
 use std::io;
 use std::net::SocketAddr;
 
-use super::addresses::NoAddress;
-use crate::world::RunError;
+use fencepost_world::RunError;
+
+use crate::addresses::NoAddress;
 
 /// The reason why the servers could not start, or stopped.
 #[derive(Debug, thiserror::Error)]

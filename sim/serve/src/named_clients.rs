@@ -10,10 +10,10 @@ use std::collections::BTreeSet;
 
 use fencepost_faults::{Fault, Plan};
 use fencepost_models::machine::NodeId;
+use fencepost_world::live::Live;
 
-use super::Settings;
-use super::gateway::{ClientId, Gateway};
-use crate::world::live::Live;
+use crate::Settings;
+use crate::gateway::{ClientId, Gateway};
 
 /// Comes before the name or the address of a client.
 pub const PREFIX: &str = "client:";

@@ -5,19 +5,19 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use fencepost_models::machine::NodeId;
+use fencepost_scenario::backends::protocol::ClientProtocol;
+use fencepost_scenario::scenario::Backend;
+use fencepost_world::history::{Event, History, Record};
+use fencepost_world::live::{Health, Live, Outside};
+use fencepost_world::{SimTime, World};
 
-use super::Settings;
-use super::clock::Clock;
-use super::control::{self, Command, HELP};
-use super::gateway::{ClientId, Gateway, GatewayNode};
-use super::named_clients::{self, NamedClients};
-use super::real::{self, RealServer};
-use super::sockets::{SocketEvent, Sockets};
-use crate::backends::protocol::ClientProtocol;
-use crate::scenario::Backend;
-use crate::world::history::{Event, History, Record};
-use crate::world::live::{Health, Live, Outside};
-use crate::world::{SimTime, World};
+use crate::Settings;
+use crate::clock::Clock;
+use crate::control::{self, Command, HELP};
+use crate::gateway::{ClientId, Gateway, GatewayNode};
+use crate::named_clients::{self, NamedClients};
+use crate::real::{self, RealServer};
+use crate::sockets::{SocketEvent, Sockets};
 
 /// The longest time between two checks that a real server still runs.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);

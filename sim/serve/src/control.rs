@@ -17,10 +17,10 @@ use fencepost_faults::toml::{
 };
 use fencepost_faults::{Action, Fault, HOLDER, MASTER, Plan, REQUESTER, Start};
 use fencepost_models::note::SHOP_KINDS;
+use fencepost_scenario::scenario::Backend;
 
-use super::named_clients::PREFIX;
-use super::{CLIENT, protocols};
-use crate::scenario::Backend;
+use crate::named_clients::PREFIX;
+use crate::{CLIENT, protocols};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Command {

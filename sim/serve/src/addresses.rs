@@ -3,7 +3,7 @@
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::str::FromStr;
 
-use crate::scenario::Backend;
+use fencepost_scenario::scenario::Backend;
 
 /// Returns the default port of each node of a backend, in the order of the node numbers. The list
 /// is empty if programs outside cannot use the backend.
@@ -74,7 +74,7 @@ pub enum NoAddress {
 
 impl Listen {
     /// Returns an address for each node, given its default port.
-    pub(super) fn addresses(self, ports: &[u16]) -> Result<Vec<SocketAddr>, NoAddress> {
+    pub(crate) fn addresses(self, ports: &[u16]) -> Result<Vec<SocketAddr>, NoAddress> {
         let host = match self {
             Self::Hosts(host) => host,
             Self::Ports(first) => first.ip(),

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
-use super::gateway::ClientId;
+use crate::gateway::ClientId;
 
 /// Clients that wait for their turn. Each client is in the queue at most once.
 #[derive(Debug, Default)]

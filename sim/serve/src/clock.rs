@@ -3,7 +3,7 @@
 
 use std::time::{Duration, Instant, SystemTime};
 
-use crate::world::{SimTime, World};
+use fencepost_world::{SimTime, World};
 
 /// The clock of a world that programs outside use.
 pub struct Clock {

@@ -21,16 +21,16 @@ use fencepost_models::machine::{ConnectionId, Context, Input, Machine, NodeId};
 use fencepost_models::message::Message;
 use fencepost_models::note::Name;
 use fencepost_models::redis::resp::encode_command;
+use fencepost_world::SimTime;
+use fencepost_world::history::{Event, Record};
+use fencepost_world::live::Live;
 
-use super::leases::Probes;
-use super::monitor::{Monitor, NOTIFIED};
-use super::sockets::Sockets;
+use crate::leases::Probes;
+use crate::monitor::{Monitor, NOTIFIED};
 use crate::processes::folder::Folder;
 use crate::processes::reaper::Reaper;
 use crate::processes::{Control, Launcher, Process};
-use crate::world::SimTime;
-use crate::world::history::{Event, Record};
-use crate::world::live::Live;
+use crate::sockets::Sockets;
 
 const READ_BYTES: usize = 64 * 1024;
 
@@ -79,7 +79,7 @@ pub struct Upstream {
 impl RealServer {
     /// Starts a server without persistence, in a folder of its own. `program` is a Redis or Valkey
     /// server, and `node` the node that stands for it.
-    pub(super) fn start(
+    pub(crate) fn start(
         program: &OsString,
         reaper: &Rc<RefCell<Reaper>>,
         launcher: Launcher,

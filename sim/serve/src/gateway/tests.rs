@@ -4,10 +4,10 @@ use bytes::Bytes;
 use fencepost_models::machine::Effect;
 use fencepost_models::redis::resp::Reply;
 use fencepost_models::time::LocalClock;
+use fencepost_scenario::scenario::Backend;
+use fencepost_world::SimTime;
 
 use super::*;
-use crate::scenario::Backend;
-use crate::world::SimTime;
 
 const CLIENT: ClientId = ClientId(1);
 const SERVER: NodeId = NodeId(0);

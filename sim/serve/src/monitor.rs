@@ -7,9 +7,9 @@ use fencepost_models::machine::InputId;
 use fencepost_models::note::{Name, Note};
 use fencepost_models::redis::resp::{Reply, ReplyDecoder, encode_command};
 
-use super::leases::{self, Leases};
-use super::real::Upstream;
-use super::sockets::Sockets;
+use crate::leases::{self, Leases};
+use crate::real::Upstream;
+use crate::sockets::Sockets;
 
 /// The server's option for these events. Source: `redis.conf`, `notify-keyspace-events`: E for events
 /// by their name, g for commands such as `DEL`, x for expired keys.

@@ -5,12 +5,14 @@ use std::time::Duration;
 
 use fencepost_faults::{Plan, Start};
 use fencepost_models::machine::NodeId;
+use fencepost_scenario::scenario::{
+    Backend, InvalidScenario, LinkSettings, NetworkSettings, Scenario,
+};
+use fencepost_world::{Latency, LinkId, World};
 
-use super::addresses::Listen;
-use super::named_clients::{self, PREFIX};
-use super::{CLIENT, control};
-use crate::scenario::{Backend, InvalidScenario, LinkSettings, NetworkSettings, Scenario};
-use crate::world::{Latency, LinkId, World};
+use crate::addresses::Listen;
+use crate::named_clients::{self, PREFIX};
+use crate::{CLIENT, control};
 
 /// The servers to run, their faults and their addresses.
 #[derive(Clone, Debug)]
@@ -86,7 +88,7 @@ impl Settings {
     }
 
     /// The names of all nodes, in the order of their numbers.
-    pub(super) fn names(&self) -> Vec<String> {
+    pub(crate) fn names(&self) -> Vec<String> {
         let mut names = self.backend.server_names();
         names.extend(self.backend.watcher_names());
         names.push(CLIENT.to_owned());
@@ -105,7 +107,7 @@ pub fn read_scenario(name: &str, text: &str) -> Result<Scenario, InvalidScenario
 }
 
 /// Removes the simulated latency of the clients, who have a real one, and sets that of each link.
-pub(super) fn set_latencies(
+pub(crate) fn set_latencies(
     world: &mut World,
     settings: &Settings,
     client: NodeId,

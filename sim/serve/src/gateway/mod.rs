@@ -19,11 +19,11 @@ use fencepost_models::machine::{
 };
 use fencepost_models::message::Message;
 use fencepost_models::time::Mono;
+use fencepost_scenario::backends::protocol::{ClientProtocol, Codec, Decoded};
+use fencepost_world::history::{Event, History, Record};
 
 use self::output::{ENOUGH_OUTPUT_BYTES, Output};
-use super::queue::Queue;
-use crate::backends::protocol::{ClientProtocol, Codec, Decoded};
-use crate::world::history::{Event, History, Record};
+use crate::queue::Queue;
 
 /// The most bytes of a client that can be on their way to the server. Linux keeps up to 6 MiB for a
 /// receiver (`tcp_rmem`), and mostly far less.

@@ -62,7 +62,7 @@ impl Probes {
             b"EXPIRE" | b"PEXPIRE" | b"EXPIREAT" | b"PEXPIREAT" => return words.get(1).cloned(),
             _ => {}
         }
-        super::protocols()
+        crate::protocols()
             .find_map(|it| it.lock_request(request))
             .map(|it| it.lock.as_bytes().clone())
     }

@@ -14,9 +14,9 @@ use mio::net::{TcpListener, TcpStream, UnixStream};
 use mio::unix::SourceFd;
 use mio::{Events, Interest, Poll, Token};
 
-use super::console::{Console, Stream};
-use super::gateway::{ClientId, Gateway, Status};
-use super::queue::Queue;
+use crate::console::{Console, Stream};
+use crate::gateway::{ClientId, Gateway, Status};
+use crate::queue::Queue;
 
 /// The size of one read. It is small, so that no client keeps the others waiting.
 const READ_BYTES: usize = 64 * 1024;
