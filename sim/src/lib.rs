@@ -71,7 +71,7 @@
 //! [`Scenario`]: scenario::Scenario
 
 #[doc(inline)]
-pub use fencepost_check::check;
+pub use fencepost_check as check;
 #[doc(inline)]
 pub use fencepost_faults as faults;
 #[cfg(feature = "lab")]

@@ -2,7 +2,7 @@
 
 #![cfg(target_os = "linux")]
 
-use fencepost_check::check;
+use fencepost_check as check;
 use fencepost_report::{hunt, report, writing};
 use fencepost_scenario::{backends, judge, own, owners, scenario, seeds, world};
 use fencepost_serve::{self as serve, processes};

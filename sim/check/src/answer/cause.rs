@@ -1,0 +1,85 @@
+//! Says in a few words what went wrong in a run, and why.
+
+use fencepost_faults::show;
+use fencepost_scenario::scenario::{Fencing, Outcome, Scenario};
+use fencepost_scenario::story::{Ending, Mechanism};
+use fencepost_search::words::worst;
+pub use fencepost_search::words::{is_two_holders, result};
+use fencepost_world::judge::{Level, ViolationKind as Kind};
+
+use crate::question::times::{self, about, behaviour, millis};
+
+pub const FORGETS: &str = "makes the server forget the lock";
+
+/// Returns what a fault does to the lock, as the rest of a sentence: "a restart of Redis …".
+pub fn effect(scenario: &Scenario, outcome: &Outcome, kinds: &[Kind]) -> &'static str {
+    let is_own_result = worst(kinds.iter().copied())
+        .is_none_or(|it| it.row().level == Level::GetsStuck || it.row().needs_jobs);
+    let twice = kinds.iter().copied().find(|kind| is_two_holders(*kind));
+    match twice.map(|kind| Mechanism::of(scenario, outcome, kind).and_then(|it| it.ending)) {
+        _ if is_own_result && kinds.contains(&Kind::StuckLock) => {
+            "leaves the clients waiting for good"
+        }
+        _ if is_own_result => result(kinds),
+        _ if kinds.contains(&Kind::TokenRegression) && scenario.shop.fencing != Fencing::Off => {
+            result(&[Kind::TokenRegression])
+        }
+        Some(Some(Ending::Expired)) => "lets the lease run out",
+        Some(Some(Ending::ExpiredEarly)) => "ends the lease early",
+        Some(Some(Ending::Deleted)) => "makes a client delete a lock that is still in use",
+        Some(Some(Ending::Evicted)) => "evicts the lock",
+        Some(Some(Ending::Forgotten)) => FORGETS,
+        Some(Some(Ending::NeverThere)) => "leaves a server without the lock",
+        Some(Some(Ending::SessionExpired)) => "ends the holder's session",
+        Some(_) => result(twice.as_slice()),
+        None if kinds.contains(&Kind::StaleWrite) => "lets a write arrive after the next grant",
+        None => result(kinds),
+    }
+}
+
+/// Returns why a run shows these kinds of violations. `None` if there are none.
+pub fn cause(scenario: &Scenario, outcome: &Outcome, kinds: &[Kind]) -> Option<String> {
+    let worst = worst(kinds.iter().copied())?;
+    let twice = kinds.iter().copied().find(|kind| is_two_holders(*kind));
+    let row = worst.row();
+    match (worst, twice) {
+        (Kind::LongWait, _) => {
+            let most = about(millis(scenario.max_wait.unwrap_or_default()));
+            Some(format!("a client waits for more than {most}"))
+        }
+        (Kind::StuckLock, _) => {
+            let why = match scenario.granted_lease() {
+                _ if !crate::warnings(scenario).is_empty() => "; see the warning",
+                None => " (no lease)",
+                Some(_) => "",
+            };
+            let waited = about(millis(times::stuck_after(scenario)));
+            Some(format!("no grant within {waited}{why}"))
+        }
+        (Kind::NoProgress, Some(twice)) => {
+            Some(format!("{}, and every order fails", two_holders(scenario, outcome, twice)))
+        }
+        (_, Some(twice)) if !row.is_late && !row.needs_jobs => {
+            Some(two_holders(scenario, outcome, twice))
+        }
+        _ => row.cause.or_else(|| Some(&outcome.verdict.first(worst)?.detail)).map(str::to_owned),
+    }
+}
+
+fn two_holders(scenario: &Scenario, outcome: &Outcome, kind: Kind) -> String {
+    let history = &outcome.run.history;
+    let is_noted = |event: &str| history.notes().any(|(.., note)| note.kind() == event);
+    if let Some((_, cause)) = behaviour(scenario).causes.iter().find(|(event, _)| is_noted(event)) {
+        return (*cause).to_owned();
+    }
+    let hold = scenario.shop.lock_use.hold.map(|(_, most)| most).unwrap_or_default();
+    let outlasted =
+        scenario.granted_lease().filter(|lease| *lease <= hold && outcome.plan.is_empty());
+    match (Mechanism::of(scenario, outcome, kind).and_then(|it| it.ending), outlasted) {
+        (Some(Ending::Expired), Some(lease)) => {
+            format!("the work of {} outlasts the lease of {}", show(hold), show(lease))
+        }
+        (Some(ending), _) => ending.in_words().to_owned(),
+        (None, _) => "two clients hold the lock".to_owned(),
+    }
+}
