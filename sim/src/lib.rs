@@ -93,7 +93,7 @@ pub use fencepost_scenario::{seeds, shrink, story};
 pub use fencepost_serve::{self as serve, processes};
 #[cfg(all(feature = "try", target_os = "linux"))]
 #[doc(inline)]
-pub use fencepost_try_runner::trial;
+pub use fencepost_try_runner as trial;
 #[doc(inline)]
 pub use fencepost_world::judge;
 

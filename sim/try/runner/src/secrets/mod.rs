@@ -1,0 +1,315 @@
+//! Keeps secrets out of reports.
+//!
+//! A secret shows by its place: in a URL, behind a name such as `api_key=`, or in an option of a known client. One that
+//! has shown so is also hidden wherever it stands as a word.
+//!
+//! Hiding comes last. The log has the true values, so that no verdict depends on a name.
+
+mod history;
+mod logins;
+mod places;
+
+use std::collections::BTreeSet;
+use std::ffi::OsString;
+use std::ops::{Bound, Range};
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use fencepost_models::lean::Order as _;
+use fencepost_protocols::{HIDDEN, Secrecy};
+use fencepost_try_logic::checkers::Doubt;
+use fencepost_try_logic::log::{Exchange, Log};
+
+pub use self::logins::guarded;
+
+/// A shorter password, or one of these defaults, is a usual word too. Only its place hides it.
+const SHORTEST: usize = 4;
+const DEFAULTS: [&str; 10] =
+    ["postgres", "mysql", "mariadb", "redis", "root", "test", "password", "true", "false", HIDDEN];
+
+/// A word of this length is seldom in a text by chance, if it has letters and digits. Any word of twice the length is.
+const UNIQUE: usize = 7;
+
+/// The secrets of the environment, of the command lines and of logins. They belong to the process, so that no error
+/// depends on its caller to bring them.
+fn given() -> MutexGuard<'static, BTreeSet<String>> {
+    static GIVEN: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
+    GIVEN.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+fn learn(password: &str) {
+    if password.len() >= SHORTEST && !DEFAULTS.contains(&password) {
+        given().extend(spellings(password));
+    }
+}
+
+/// Returns a secret as it is, and as JSON and a URL escape it.
+fn spellings(secret: &str) -> [String; 4] {
+    let json = secret.replace('\\', "\\\\").replace('"', "\\\"");
+    let ascii = json.encode_utf16().map(|it| match u8::try_from(it) {
+        Ok(byte @ ..0x80) => char::from(byte).to_string(),
+        _ => format!("\\u{it:04x}"),
+    });
+    let url = secret.bytes().map(|it| match it.is_ascii_alphanumeric() || b"-._~".contains(&it) {
+        true => char::from(it).to_string(),
+        false => format!("%{it:02X}"),
+    });
+    [secret.to_owned(), ascii.collect(), url.collect(), json]
+}
+
+pub fn is_unique(value: &str) -> bool {
+    let is_mixed = value.contains(char::is_numeric) && value.contains(char::is_alphabetic);
+    value.len() >= if is_mixed { UNIQUE } else { 2 * UNIQUE }
+}
+
+/// Learns the secrets of the environment and of the user's commands.
+pub fn learn_from(command: &[OsString], scripts: impl Iterator<Item = String>) {
+    let mut texts = Vec::from_iter(scripts.chain([joined(command)]));
+    let learn_named = |secrecy: Secrecy, value: &str| {
+        // A private key has many lines, and a `Cookie` header or a list has many values.
+        let parts = value.split(['\n', ';', ',']).map(|it| it.trim().trim_end_matches('='));
+        parts.flat_map(|it| it.rsplit('=').next()).filter(|it| is_unique(it)).for_each(learn);
+        if secrecy == Secrecy::Certain || is_unique(value) {
+            learn(value);
+        }
+    };
+    let text = |it: OsString| it.to_string_lossy().into_owned();
+    for (name, value) in
+        std::env::vars_os().map(|it| (text(it.0), text(it.1))).chain(crate::dotenv::variables())
+    {
+        let secrecy = Secrecy::of(&name);
+        if secrecy.covers(&value) {
+            learn_named(secrecy, &value);
+        }
+        texts.push(value);
+    }
+    for text in &texts {
+        places::all(text)
+            .into_iter()
+            .for_each(|(place, secrecy)| learn_named(secrecy, &text[place]));
+    }
+}
+
+/// What a run has shown of secrets. The default serves a text that belongs to no run.
+#[derive(Clone, Debug, Default)]
+pub struct Secrets {
+    /// The secrets that the programs have printed, written or read.
+    seen: BTreeSet<String>,
+    /// These stay readable behind a name such as `key`.
+    lock_keys: BTreeSet<String>,
+}
+
+impl Secrets {
+    pub fn of(log: &Log) -> Self {
+        let keys = log.lock_keys().into_iter().map(str::to_owned);
+        let mut secrets =
+            Self { lock_keys: keys.chain(log.lock.keys.clone()).collect(), ..Self::default() };
+        let mut seen = history::secret_values(&log.run.history);
+        for Exchange { request, reply, .. } in &log.traffic.exchanges {
+            let cells = reply
+                .iter()
+                .flat_map(|it| it.rows.iter().flat_map(|row| it.columns.iter().zip(row)));
+            let read = cells.filter(|(column, value)| {
+                is_unique(value) && request.secrecy_of(column).covers(value)
+            });
+            // A long value ends with `…` and a hash.
+            let values = read.map(|it| it.1).chain(&request.secrets);
+            seen.extend(values.filter_map(|it| it.split('…').next()).map(str::to_owned));
+        }
+        for line in log.copies.iter().flat_map(|it| &it.output) {
+            seen.extend(
+                secrets.named_in(&line.text).into_iter().map(|it| line.text[it].to_owned()),
+            );
+        }
+        seen.retain(|it| is_unique(it));
+        secrets.seen = seen;
+        secrets
+    }
+
+    pub fn hidden(&self, text: &str) -> String {
+        let mut known = [places_of(&given(), text), places_of(&self.seen, text)].concat();
+        known.retain(|it| !self.lock_keys.contains(&text[it.clone()]));
+        replaced(text, [self.named_in(text), known].concat())
+    }
+
+    pub fn hide<'t>(&self, texts: impl IntoIterator<Item = &'t mut String>) {
+        texts.into_iter().for_each(|it| *it = self.hidden(it));
+    }
+
+    pub fn hide_remarks(&self, doubts: &mut [Doubt], warnings: &mut [String]) {
+        self.hide(
+            doubts.iter_mut().flat_map(|it| [&mut it.cause, &mut it.next_step]).chain(warnings),
+        );
+    }
+
+    /// Returns a program and its arguments without their secrets.
+    pub fn hidden_words(&self, words: &[OsString]) -> Vec<String> {
+        self.hidden(&joined(words))
+            .split_terminator(places::END_OF_ARGUMENT)
+            .map(str::to_owned)
+            .collect()
+    }
+
+    fn named_in(&self, text: &str) -> Vec<Range<usize>> {
+        let is_of_lock = |place: &Range<usize>| {
+            let start = text[..place.start]
+                .rfind(|c: char| c.is_ascii() && places::ends_word(c))
+                .map_or(0, |it| it + 1);
+            let forms = [&text[place.clone()], &text[start..place.end]];
+            forms.iter().any(|it| self.lock_keys.contains(it.trim_end_matches(places::PUNCTUATION)))
+        };
+        let all = places::all(text).into_iter();
+        all.filter(|it| it.1 == Secrecy::Certain || !is_of_lock(&it.0)).map(|it| it.0).collect()
+    }
+}
+
+/// Finds these secrets where they stand as words. A text that is cut off may have only the start of one.
+fn places_of(secrets: &BTreeSet<String>, text: &str) -> Vec<Range<usize>> {
+    let is_of_word = |c: char| c.is_alphanumeric() || c == '_';
+    let at_word = |(start, _): (usize, char)| {
+        let rest = Some(&text[start..]).filter(|_| !text[..start].ends_with(is_of_word))?;
+        let first = &rest[..(SHORTEST..=rest.len()).find(|it| rest.is_char_boundary(*it))?];
+        let like = secrets.range::<str, _>((Bound::Included(first), Bound::Unbounded));
+        let length = |secret: &String| match rest.strip_prefix(secret) {
+            Some(after) if secret.len() >= 2 * UNIQUE => {
+                Some(rest.len() - after.trim_start_matches(is_of_word).len())
+            }
+            // A password for development is often the name of the project, as in `shop.wsgi`.
+            Some(after)
+                if !is_unique(secret)
+                    && after
+                        .strip_prefix(['.', '/'])
+                        .is_some_and(|it| it.starts_with(is_of_word)) =>
+            {
+                None
+            }
+            Some(after) => (!after.starts_with(is_of_word)).then_some(secret.len()),
+            None => rest.find('…').filter(|it| *it >= UNIQUE && secret.starts_with(&rest[..*it])),
+        };
+        Some(start..start + like.take_while(|it| it.starts_with(first)).filter_map(length).max()?)
+    };
+    text.char_indices().take_while(|_| !secrets.is_empty()).filter_map(at_word).collect()
+}
+
+/// Hides only the passwords of URLs. That keeps HTML and JSON valid, and covers the messages of any protocol.
+pub fn hidden_in_urls(report: &str) -> String {
+    replaced(report, places::in_urls(report))
+}
+
+fn joined(words: &[OsString]) -> String {
+    words.iter().map(|it| format!("{}{}", it.to_string_lossy(), places::END_OF_ARGUMENT)).collect()
+}
+
+fn replaced(text: &str, mut places: Vec<Range<usize>>) -> String {
+    places.order_by_key(|it| it.start);
+    let (mut result, mut done) = (String::new(), 0);
+    for place in places {
+        if let Some(before) = text.get(done..place.start) {
+            result.extend([before, HIDDEN]);
+        }
+        done = done.max(place.end);
+    }
+    result + &text[done..]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn hidden(text: &str) -> String {
+        Secrets::default().hidden(text)
+    }
+
+    #[test]
+    fn a_key_a_token_or_a_cookie_is_hidden_by_its_name() {
+        for text in [
+            "env SECRET_KEY=% AWS_SECRET_ACCESS_KEY=% STRIPE_KEY=% app --token % --api-key=%",
+            "GET /a?access_token=%&n=1&key=% HTTP/1.1",
+            "curl -H 'X-Api-Key: %' -H 'Cookie: %' --cookie %",
+            r#"{"authToken":"%","token": 12} ('X-Auth-Token', '%') Bearer %"#,
+            "GET session:%",
+            "GET sess:%",
+            "https://%@o1.example.com/42 https://ann@example.com postgres://shop_app1@db",
+            "{'api_token': ['%'], 'secret': b'%'} Key (api_token)=(%) exists ?user[api_token]=%",
+        ] {
+            assert_eq!(hidden(&text.replace('%', "made-up-9")), text.replace('%', HIDDEN));
+        }
+        assert_eq!(hidden("curl -b a=b -b jar"), "curl -b REDACTED -b jar");
+        assert_eq!(
+            hidden("?a%5Bapi_key%5D=b&c=%3Ftoken%3Dde"),
+            "?a%5Bapi_key%5D=REDACTED&c=%3Ftoken%3DREDACTED"
+        );
+        assert_eq!(hidden("Cookie: a=b; c=d"), "Cookie: REDACTED");
+    }
+
+    #[test]
+    fn a_fencing_token_and_the_key_of_a_lock_stay() {
+        let secrets = Secrets {
+            lock_keys: ["sku-12345", "key:a1"].map(str::to_owned).into(),
+            ..Secrets::default()
+        };
+        for text in [
+            "(token=12, key=sku-12345).",
+            "takes key:a1",
+            "LOCK_KEY=a --key lock:b",
+            "KeyError: 'a'",
+            "invalid token: expired",
+        ] {
+            assert_eq!(secrets.hidden(text), text);
+        }
+    }
+
+    #[test]
+    fn a_password_is_hidden_by_its_place() {
+        for text in [
+            "redis://:%@localhost/0 and postgresql://me:%@db:5432/shop?x=a@b",
+            "jdbc:mysql://db/shop?user=me&password=%&ssl=false",
+            "me:%@tcp(127.0.0.1:3306)/shop",
+            "PGPASSWORD=% MYSQL_PWD='%' REDISCLI_AUTH=% psql -p 5432",
+            r#"{"dbPassword": "%", 'pass' => '%'}"#,
+            "java -Dspring.redis.password=% --requirepass % --password=%",
+            "/usr/bin/mariadb -uroot -p% -e x; mkdir -pv y",
+            "redis-cli -p 1 -a % ping | grep -a x",
+            "redis-cli AUTH % >/dev/null; redis-cli auth app %",
+            "curl -ume:% -u'me:%' x",
+            "curl -u me:% -H 'Authorization: Bearer %'",
+            "CREATE USER a IDENTIFIED BY '%'; ALTER ROLE a PASSWORD '%'",
+        ] {
+            assert_eq!(hidden(&text.replace('%', "sé@1")), text.replace('%', HIDDEN));
+        }
+        assert_eq!(
+            hidden("redis://:1/b@db amqp://me:a/b@db/x"),
+            "redis://:%@db amqp://me:%@db/x".replace('%', HIDDEN)
+        );
+    }
+
+    #[test]
+    fn a_known_password_is_hidden_as_a_word() {
+        learn("kiosk");
+        learn("k\"é/1");
+        assert_eq!(hidden(r#"k\"\u00e9/1 k%22%C3%A9%2F1"#), "REDACTED REDACTED");
+        assert_eq!(hidden("kiosks kiosk.wsgi with kiosk."), "kiosks kiosk.wsgi with REDACTED.");
+    }
+
+    #[test]
+    fn other_text_stays() {
+        for text in [
+            "http://127.0.0.1:20401/users/a@b.c redis://localhost:6379",
+            "http://[::1]/a@b http://localhost:$PORT/a@b",
+            "PGPASSWORD=$PW redis-cli -a \"$PW\" -u redis://:${PW}@host",
+            "fencepost: acquired token=12, bypass=1, PWD=/tmp",
+            "password authentication failed; --password --verbose; password=",
+            "./manage.py migrate auth zero",
+        ] {
+            assert_eq!(hidden(text), text);
+        }
+    }
+
+    #[test]
+    fn an_argument_is_hidden_as_a_whole() {
+        let words = ["app", "--password", "a b;c", "", "--pass=d e", "f"].map(OsString::from);
+        assert_eq!(
+            Secrets::default().hidden_words(&words),
+            ["app", "--password", HIDDEN, "", "--pass=REDACTED", "f"]
+        );
+    }
+}
