@@ -76,7 +76,7 @@ pub use fencepost_check as check;
 pub use fencepost_faults as faults;
 #[cfg(feature = "lab")]
 #[doc(hidden)]
-pub use fencepost_lab::lab;
+pub use fencepost_lab as lab;
 #[doc(hidden)]
 pub use fencepost_lessons::{gallery, lessons};
 #[doc(inline)]

@@ -1,9 +1,115 @@
-//! The server and the page of `fencepost lab`. `fencepost` has this module under the same name.
+//! A lab in the browser: change a setting or drag a fault, and see the new run at once.
+//!
+//! ```no_run
+//! use fencepost::lab::{Lab, Start};
+//!
+//! let start = Start::known("paused-holder").expect("a lesson");
+//! let lab = Lab::open("127.0.0.1:0".parse()?, start)?;
+//! println!("{}", lab.url());
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+//!
+//! The server keeps no state. Each request has the scenario with which the page began, and all changes since. The address
+//! of the page has the same, so a bookmark gives the same run.
+//!
+//! ```text
+//! server     receives requests              run       runs a state, and describes it for the page
+//! state      a scenario with its changes    controls  the settings that the page shows
+//! change     makes one change               faults    the faults of a run, and those to add
+//! fit        adapts what a change breaks    said      says what a change did
+//! seeds      runs other seeds               task      checks the goals of a task
+//! moments    the steps of a buyer's turn    cure      tells a cure from luck
+//! tie        keeps a fault with its event   http      reads requests, writes answers
+//! timing     tries a cure with other times  page      the page, its style and its script
+//! requests   works on a request
+//! arc        the order of a lesson's tasks  missed    says why an attempt has missed
+//! opening    begins a task of the class     menus     the few locks and faults of a task
+//! ```
 
-use fencepost_lessons::lessons;
-use fencepost_report::{corpus, counterfactual, hunt, judge, report, scenario, world, writing};
+mod arc;
+mod change;
+mod controls;
+mod cure;
+mod faults;
+mod fit;
+mod http;
+mod menus;
+mod missed;
+mod moments;
+mod opening;
+mod page;
+mod refuted;
+mod requests;
+mod run;
+mod said;
+mod seeds;
+mod server;
+mod state;
+mod task;
+#[cfg(test)]
+mod tests;
+mod tie;
+mod timing;
 
-pub mod lab;
+use std::io;
+use std::net::{SocketAddr, TcpListener};
+
+#[doc(hidden)]
+pub use self::page::{ADDRESSES, page, script};
+#[doc(hidden)]
+pub use self::requests::answer;
+pub use self::state::Start;
+
+/// A lab that answers requests until the process ends.
+#[derive(Debug)]
+pub struct Lab {
+    address: SocketAddr,
+}
+
+/// The reasons why a lab could not be opened.
+#[derive(Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum LabError {
+    /// Other machines could reach the address.
+    #[error(
+        "{address} can be reached from other machines: the lab accepts loopback addresses only, such as 127.0.0.1:8080"
+    )]
+    NotLoopback { address: SocketAddr },
+    /// The operating system refused the address, for example because another program uses it.
+    #[error("cannot listen on {address}")]
+    Listen { address: SocketAddr, source: io::Error },
+}
+
+impl Lab {
+    /// Opens a lab on a loopback address. Port 0 means any free port.
+    ///
+    /// # Errors
+    ///
+    /// Other machines could reach the address, or the operating system refuses it.
+    pub fn open(address: SocketAddr, start: Start) -> Result<Self, LabError> {
+        check_address(address)?;
+        let refused = |source| LabError::Listen { address, source };
+        let listener = TcpListener::bind(address).map_err(refused)?;
+        let address = listener.local_addr().map_err(refused)?;
+        server::spawn(listener, &start).map_err(refused)?;
+        Ok(Self { address })
+    }
+
+    /// Returns the address on which the lab listens.
+    pub const fn address(&self) -> SocketAddr {
+        self.address
+    }
+
+    /// Returns the address for a browser.
+    pub fn url(&self) -> String {
+        format!("http://{}/", self.address)
+    }
+}
+
+/// Refuses addresses that other machines can reach.
+const fn check_address(address: SocketAddr) -> Result<(), LabError> {
+    if address.ip().is_loopback() { Ok(()) } else { Err(LabError::NotLoopback { address }) }
+}
 
 /// The allocator of the command, which makes the runs of the tests faster.
 #[cfg(all(test, target_os = "linux", not(madsim)))]

@@ -1,16 +1,16 @@
 //! Checks the goals of a task.
 
+use fencepost_lessons::lessons::class;
+use fencepost_report::report::html::drawing::capitalised;
+use fencepost_scenario::scenario::{Outcome, Recipe, Scenario, Task};
+use fencepost_timeline::words;
+use fencepost_world::judge::ViolationKind;
 use serde::Serialize;
 use toml_edit::{DocumentMut, Item};
 
-use super::run::limited;
-use super::state::Edited;
-use super::{arc, cure, missed, opening, refuted};
-use crate::judge::ViolationKind;
-use crate::lessons::class;
-use crate::report::html::drawing::capitalised;
-use crate::scenario::{Outcome, Recipe, Scenario, Task};
-use crate::writing::words;
+use crate::run::limited;
+use crate::state::Edited;
+use crate::{arc, cure, missed, opening, refuted};
 
 /// The current task for the page.
 #[derive(Debug, Serialize)]

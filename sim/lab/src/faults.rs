@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use fencepost_faults::toml::plan_to_toml;
 use fencepost_faults::{Fault, Start, show};
 use fencepost_models::lean::Order as _;
+use fencepost_report::report::html::drawing::{clause, spaced};
+use fencepost_scenario::scenario::{Outcome, Scenario};
 use serde::Serialize;
 
-use super::moments;
-use crate::report::html::drawing::{clause, spaced};
-use crate::scenario::{Outcome, Scenario};
+use crate::moments;
 
 /// A fault of the run.
 #[derive(Debug, Serialize)]
@@ -44,7 +44,7 @@ pub struct Offer {
 
 /// Returns all faults of the run.
 pub fn shown(scenario: &Scenario, outcome: &Outcome) -> Vec<Shown> {
-    let one = |(place, it): (usize, &crate::world::FaultOutcome)| {
+    let one = |(place, it): (usize, &fencepost_world::FaultOutcome)| {
         let (at, when) = match &it.fault.start {
             Start::At(at) => (Some(show(*at)), None),
             Start::When(trigger) => (None, Some(moments::in_words(trigger))),

@@ -3,11 +3,11 @@
 
 use fencepost_faults::show;
 use fencepost_faults::toml::same_name;
+use fencepost_scenario::scenario::{Backend, Recipe, Scenario, sections};
+use fencepost_world::Role;
 use toml_edit::{Array, DocumentMut, Item, Table, TableLike, Value, value};
 
-use super::change::retain_faults;
-use crate::scenario::{Backend, Recipe, Scenario, sections};
-use crate::world::Role;
+use crate::change::retain_faults;
 
 /// The keys of a fault that name nodes.
 pub const NODES: [&str; 5] = ["node", "from", "to", "between", "and"];

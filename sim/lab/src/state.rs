@@ -1,13 +1,13 @@
 //! The state of the page: a scenario, and the changes since.
 
+use fencepost_lessons::lessons::{self, Lesson};
+use fencepost_scenario::corpus;
+use fencepost_scenario::scenario::{Scenario, render};
 use serde::{Deserialize, Serialize};
 use toml_edit::DocumentMut;
 
-use super::task::written;
-use super::{arc, change};
-use crate::corpus;
-use crate::lessons::{self, Lesson};
-use crate::scenario::{Scenario, render};
+use crate::task::written;
+use crate::{arc, change};
 
 /// The width of refusals in letters.
 const WIDTH: usize = 90;

@@ -3,10 +3,9 @@
 use std::sync::LazyLock;
 
 use fencepost_faults::toml::{Accepts, Row};
+use fencepost_scenario::scenario::{Recipe, Scenario, Section, sections};
 use serde::Serialize;
 use toml_edit::{DocumentMut, Item, Value};
-
-use crate::scenario::{Recipe, Scenario, Section, sections};
 
 pub static SECTIONS: LazyLock<Vec<Section>> = LazyLock::new(sections);
 

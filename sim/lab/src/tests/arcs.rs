@@ -1,13 +1,13 @@
 //! The arc of the main lessons. `tests/browser` plays each arc to its end.
 
+use fencepost_report::report::html::drawing::Picture;
+use fencepost_scenario::corpus;
+use fencepost_scenario::scenario::Scenario;
 use serde_json::json;
 
 use super::tasks::{task, walk};
 use super::{answer, edited};
-use crate::corpus;
-use crate::lab::opening;
-use crate::report::html::drawing::Picture;
-use crate::scenario::Scenario;
+use crate::opening;
 
 fn fault(what: &str, event: &str) -> String {
     format!("add={what} when={{event='{event}'}}")

@@ -3,13 +3,13 @@
 
 use fencepost_faults::{Action, Fault, HOLDER, MASTER, REQUESTER, Start};
 use fencepost_models::note::Note;
+use fencepost_scenario::scenario::{Outcome, Scenario};
+use fencepost_world::Role;
+use fencepost_world::judge::{Level, ViolationKind};
 
-use super::moments::{self, Moment};
-use super::run::limited;
-use super::timing;
-use crate::judge::{Level, ViolationKind};
-use crate::scenario::{Outcome, Scenario};
-use crate::world::Role;
+use crate::moments::{self, Moment};
+use crate::run::limited;
+use crate::timing;
 
 /// Each fault is tried at so many moments: the steps of the first turns.
 const MOMENTS: usize = 12;

@@ -3,8 +3,8 @@
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
-use super::state::{Edited, State};
-use super::{run, seeds};
+use crate::state::{Edited, State};
+use crate::{run, seeds};
 
 /// A request to run other seeds.
 #[derive(Debug, Deserialize)]

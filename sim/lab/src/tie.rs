@@ -4,15 +4,15 @@
 use std::time::Duration;
 
 use fencepost_faults::{Action, Fault, HOLDER, REQUESTER, Start, Trigger, show};
+use fencepost_scenario::scenario::{Backend, Scenario};
+use fencepost_world::Run;
+use fencepost_world::history::History;
 use toml_edit::{DocumentMut, Item, TableLike, Value, value};
 
-use super::change::retain_faults;
-use super::fit::{NODES, rename};
-use super::moments::{self, Moment};
-use super::run::limited;
-use crate::scenario::{Backend, Scenario};
-use crate::world::Run;
-use crate::world::history::History;
+use crate::change::retain_faults;
+use crate::fit::{NODES, rename};
+use crate::moments::{self, Moment};
+use crate::run::limited;
 
 /// The change that keeps a fault with its event.
 enum Tie {

@@ -5,13 +5,13 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use fencepost_faults::{Action, Fault, FaultKind, REQUESTER, Start, Trigger};
+use fencepost_lessons::lessons::{self, Lesson};
+use fencepost_scenario::scenario::{Backend, Fencing, Scenario};
+use fencepost_world::Role;
+use fencepost_world::judge::ViolationKind;
 
-use super::cure::not_judged;
-use super::run::limited;
-use crate::judge::ViolationKind;
-use crate::lessons::{self, Lesson};
-use crate::scenario::{Backend, Fencing, Scenario};
-use crate::world::Role;
+use crate::cure::not_judged;
+use crate::run::limited;
 
 /// A lock counts as stuck if a dead holder keeps it for this time.
 const STUCK_AFTER: Duration = Duration::from_secs(600);

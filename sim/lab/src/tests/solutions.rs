@@ -4,13 +4,13 @@ use std::time::Duration;
 
 use fencepost_faults::show;
 use fencepost_faults::toml::{Accepts, Row};
+use fencepost_scenario::scenario::{Recipe, Scenario, sections};
 use rayon::prelude::*;
 use serde_json::json;
 
-use super::super::{run, task};
 use super::edited;
 use super::tasks::{SOLUTIONS, walk};
-use crate::scenario::{Recipe, Scenario, sections};
+use crate::{run, task};
 
 /// A short, a middle and a long time, and one that is longer than the faults of the lessons.
 const TIMES: [Duration; 4] = [

@@ -7,12 +7,11 @@ use fencepost_faults::{Fault, HOLDER, REQUESTER, Trigger};
 use fencepost_models::lean::VecMap;
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::Note;
+use fencepost_report::report::html::drawing::spaced;
+use fencepost_scenario::scenario::Scenario;
+use fencepost_world::history::{Event, FaultId, History, RecordId};
+use fencepost_world::{Role, SimTime};
 use serde::Serialize;
-
-use crate::report::html::drawing::spaced;
-use crate::scenario::Scenario;
-use crate::world::history::{Event, FaultId, History, RecordId};
-use crate::world::{Role, SimTime};
 
 /// The events of a turn, each with what the buyer does.
 const STEPS: [(&str, &str); 6] = [

@@ -1,11 +1,12 @@
 //! The tasks of the lessons, and what a task keeps.
 
+use fencepost_lessons::lessons;
+use fencepost_lessons::lessons::class;
+use fencepost_scenario::corpus;
 use serde_json::{Value, json};
 
-use super::super::opening;
 use super::{answer, edited};
-use crate::lessons::class;
-use crate::{corpus, lessons};
+use crate::opening;
 
 /// A change that adds a fault at an event of a buyer.
 macro_rules! add {

@@ -1,11 +1,11 @@
 //! The few locks and faults that a task offers until the student asks for more.
 
 use fencepost_faults::Fault;
+use fencepost_lessons::lessons::Lesson;
+use fencepost_scenario::scenario::Scenario;
 
-use super::change;
-use super::state::Edited;
-use crate::lessons::Lesson;
-use crate::scenario::Scenario;
+use crate::change;
+use crate::state::Edited;
 
 /// Every lesson has these to compare with: no lock, a lease, and a session.
 const USUAL_LOCKS: [&str; 3] = ["conditional-update", "set-nx", "zookeeper"];

@@ -6,11 +6,11 @@
 use std::time::Duration;
 
 use fencepost_faults::show;
+use fencepost_lessons::lessons::{Lesson, class};
+use fencepost_scenario::scenario::{Fencing, Recipe, Scenario, Task};
 use toml_edit::{DocumentMut, Item};
 
-use super::change;
-use crate::lessons::{Lesson, class};
-use crate::scenario::{Fencing, Recipe, Scenario, Task};
+use crate::change;
 
 /// A buyer that waits so long after its order buys once.
 const BUYS_ONCE: Duration = Duration::from_secs(3_600);

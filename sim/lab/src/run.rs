@@ -1,20 +1,21 @@
 //! Runs a state of the page, and collects what the page shows of it.
 
 use fencepost_faults::FaultKind;
+use fencepost_lessons::lessons::class;
+use fencepost_lessons::lessons::waste::Waste;
+use fencepost_report::report::html::Besides;
+use fencepost_report::report::html::drawing::{SectionData, short_headline};
+use fencepost_scenario::scenario::{Outcome, Scenario};
+use fencepost_timeline::evidence::level_of;
+use fencepost_timeline::words::in_shell;
+use fencepost_world::judge::Level;
 use serde::{Deserialize, Serialize};
 
-use super::controls::{self, Control, Slider};
-use super::faults::{self, Offer};
-use super::said::{Summary, said};
-use super::state::{Edited, State};
-use super::{menus, moments, task};
-use crate::judge::Level;
-use crate::lessons::class;
-use crate::lessons::waste::Waste;
-use crate::report::html::Besides;
-use crate::report::html::drawing::{SectionData, short_headline};
-use crate::scenario::{Outcome, Scenario};
-use crate::writing::words::in_shell;
+use crate::controls::{self, Control, Slider};
+use crate::faults::{self, Offer};
+use crate::said::{Summary, said};
+use crate::state::{Edited, State};
+use crate::{menus, moments, task};
 
 /// The highest number of events of a run on the page: about a second of a slow machine.
 const MOST_EVENTS: u64 = 2_000_000;
@@ -121,7 +122,7 @@ pub fn run(request: &Request) -> Result<String, String> {
     let answer = Answer {
         title: &scenario.title,
         headline: short_headline(scenario, &outcome),
-        level: crate::hunt::level_of(scenario, &outcome),
+        level: level_of(scenario, &outcome),
         is_wrong: !outcome.verdict.violations.is_empty(),
         warnings: scenario.misplaced_settings(),
         said: sentence,

@@ -4,13 +4,13 @@ mod tasks;
 
 use std::time::Duration;
 
+use fencepost_scenario::corpus;
+use fencepost_scenario::scenario::Recipe;
 use serde_json::{Value, json};
 
-use super::run::Request;
-use super::state::{Edited, State};
 use super::*;
-use crate::corpus;
-use crate::scenario::Recipe;
+use crate::run::Request;
+use crate::state::{Edited, State};
 
 fn answer(request: Value) -> Result<Value, String> {
     let request: Request = serde_json::from_value(request).unwrap();

@@ -3,10 +3,10 @@
 use std::ops::Range;
 use std::time::{Duration, Instant};
 
+use fencepost_scenario::scenario::{Outcome, Scenario};
+use fencepost_timeline::evidence::level_of;
+use fencepost_world::judge::Level;
 use serde::Serialize;
-
-use crate::judge::Level;
-use crate::scenario::{Outcome, Scenario};
 
 /// A request answers after this time. The page then asks for the next seeds.
 const PATIENCE: Duration = Duration::from_millis(200);
@@ -66,7 +66,7 @@ fn of(scenario: &Scenario, seed: u64, outcome: &Outcome) -> Seed {
     let waited_ms = u64::try_from(longest.as_millis()).unwrap_or(u64::MAX);
     Seed {
         seed,
-        level: crate::hunt::level_of(scenario, outcome),
+        level: level_of(scenario, outcome),
         wrong: names.join(", "),
         failure: None,
         waited_ms,

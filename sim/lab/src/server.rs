@@ -7,13 +7,13 @@ use std::io;
 use std::net::{IpAddr, SocketAddr, TcpListener};
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use fencepost_scenario::scenario::MAX_FILE_BYTES;
 use rayon::{ThreadPool, ThreadPoolBuilder};
 
-use super::http::{self, Request, Response};
-use super::page;
-use super::requests::answer;
-use super::state::Start;
-use crate::scenario::MAX_FILE_BYTES;
+use crate::http::{self, Request, Response};
+use crate::page;
+use crate::requests::answer;
+use crate::state::Start;
 
 /// The part of the script that sends requests here.
 const ASK: &str = include_str!("page/ask.js");

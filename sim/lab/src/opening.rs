@@ -2,10 +2,11 @@
 //!
 //! They stand in the address, and not in the lesson's file. So the address of an earlier release still shows its own run.
 
-use super::change;
-use super::state::Edited;
-use crate::lessons::Lesson;
-use crate::scenario::Scenario;
+use fencepost_lessons::lessons::Lesson;
+use fencepost_scenario::scenario::Scenario;
+
+use crate::change;
+use crate::state::Edited;
 
 fn changes(lesson: &Lesson, task: usize) -> &'static [&'static str] {
     match (lesson.name, task) {

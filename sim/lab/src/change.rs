@@ -1,11 +1,11 @@
 //! Makes one change to the text of a scenario. The rest of the text stays as it is, comments too.
 
+use fencepost_report::counterfactual::{Setting, SettingError};
+use fencepost_scenario::scenario::Scenario;
 use toml_edit::{ArrayOfTables, DocumentMut, InlineTable, Item, Table, TableLike, Value, value};
 
-use super::fit::fit;
-use super::tie::tie;
-use crate::counterfactual::{Setting, SettingError};
-use crate::scenario::Scenario;
+use crate::fit::fit;
+use crate::tie::tie;
 
 /// The keys after whose change other parts may no longer fit.
 const FAR_REACHING: [&str; 2] = ["lock.recipe", "backend."];

@@ -5,12 +5,12 @@ use std::time::Duration;
 
 use fencepost_faults::Action;
 use fencepost_faults::toml::Accepts;
+use fencepost_report::report::html::drawing::spaced;
+use fencepost_scenario::scenario::Scenario;
 use toml_edit::DocumentMut;
 
-use super::controls::SECTIONS;
-use super::run::limited;
-use crate::report::html::drawing::spaced;
-use crate::scenario::Scenario;
+use crate::controls::SECTIONS;
+use crate::run::limited;
 
 /// The sections whose times cure nothing. A time of the servers can: a server that stays down for a lease, for example.
 const PACE: [&str; 4] = ["lock", "shop", "network", "judge"];

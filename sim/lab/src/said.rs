@@ -5,14 +5,14 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use fencepost_faults::{Fault, Start};
+use fencepost_report::report::html::drawing::{capitalised, clause, effects, list, spaced};
+use fencepost_scenario::scenario::Outcome;
+use fencepost_world::judge::ViolationKind;
 use serde::{Deserialize, Serialize};
 
-use super::controls::lease_words;
-use super::moments;
-use super::state::Edited;
-use crate::judge::ViolationKind;
-use crate::report::html::drawing::{capitalised, clause, effects, list, spaced};
-use crate::scenario::Outcome;
+use crate::controls::lease_words;
+use crate::moments;
+use crate::state::Edited;
 
 /// The sentence mentions a wait that has changed by this much.
 const NEWS: Duration = Duration::from_millis(500);

@@ -2,14 +2,14 @@
 
 use fencepost_faults::FaultKind;
 use fencepost_models::note::Note;
+use fencepost_report::report::html::drawing::{capitalised, spaced};
+use fencepost_scenario::scenario::{Backend, Outcome, Scenario};
+use fencepost_world::history::{History, RecordId};
+use fencepost_world::judge::ViolationKind;
+use fencepost_world::{FaultOutcome, Role};
 
-use super::moments;
-use super::refuted::has_token_failed;
-use crate::judge::ViolationKind;
-use crate::report::html::drawing::{capitalised, spaced};
-use crate::scenario::{Backend, Outcome, Scenario};
-use crate::world::history::{History, RecordId};
-use crate::world::{FaultOutcome, Role};
+use crate::moments;
+use crate::refuted::has_token_failed;
 
 /// Returns a short sentence, and the reason without its full stop. `None` if there is nothing to explain.
 pub fn why(scenario: &Scenario, outcome: &Outcome) -> Option<(&'static str, String)> {

@@ -1,34 +1,34 @@
 //! The page of the lab. Its script fills it.
 
+use fencepost_lessons::lessons::{self, CHAPTERS, class};
 use fencepost_models::lean::VecMap;
+use fencepost_report::report::html::drawing;
+use fencepost_report::writing::web;
+use fencepost_scenario::corpus;
 use maud::{Markup, PreEscaped, html};
 use toml_edit::DocumentMut;
 
-use super::opening;
-use super::state::Start;
-use crate::corpus;
-use crate::lessons::{self, CHAPTERS, class};
-use crate::report::html::drawing;
-use crate::writing::web;
+use crate::opening;
+use crate::state::Start;
 
-const STYLE: &str = include_str!("page/lab.css");
+const STYLE: &str = include_str!("lab.css");
 
 /// The part of the script that reads and writes addresses. The site's form links to the lab with it.
-pub const ADDRESSES: &str = include_str!("page/address.js");
+pub const ADDRESSES: &str = include_str!("address.js");
 
 /// The script's files, in the order in which they need each other. Those that draw come first, from the page of a run.
 const SCRIPT: [&str; 11] = [
     ADDRESSES,
-    include_str!("page/state.js"),
-    include_str!("page/parts.js"),
-    include_str!("page/settings.js"),
-    include_str!("page/faults.js"),
-    include_str!("page/task.js"),
-    include_str!("page/verdict.js"),
-    include_str!("page/bars.js"),
-    include_str!("page/seeds.js"),
-    include_str!("page/range.js"),
-    include_str!("page/lab.js"),
+    include_str!("state.js"),
+    include_str!("parts.js"),
+    include_str!("settings.js"),
+    include_str!("faults.js"),
+    include_str!("task.js"),
+    include_str!("verdict.js"),
+    include_str!("bars.js"),
+    include_str!("seeds.js"),
+    include_str!("range.js"),
+    include_str!("lab.js"),
 ];
 
 /// Returns the script of the page. `ask` is the JavaScript that defines the function of this name, as `page/ask.js` does.
