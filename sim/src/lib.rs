@@ -72,6 +72,8 @@
 
 #[doc(inline)]
 pub use fencepost_check as check;
+#[doc(hidden)]
+pub use fencepost_explore::{compare, counterfactual, exhaust, hunt, likelihood};
 #[doc(inline)]
 pub use fencepost_faults as faults;
 #[cfg(feature = "lab")]
@@ -80,10 +82,7 @@ pub use fencepost_lab as lab;
 #[doc(hidden)]
 pub use fencepost_lessons::{gallery, lessons};
 #[doc(inline)]
-pub use fencepost_report::report;
-use fencepost_report::writing;
-#[doc(hidden)]
-pub use fencepost_report::{compare, counterfactual, exhaust, hunt, likelihood};
+pub use fencepost_report as report;
 #[doc(inline)]
 pub use fencepost_scenario::{corpus, determinism, own, scenario};
 #[doc(hidden)]

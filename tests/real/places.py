@@ -19,7 +19,7 @@ def without_place(code):
 
 def unplaced():
     """Yields each block of the catalogues that has code of its own and no place."""
-    for file in [REPOSITORY / "sim/report/src/catalogue/common.toml", *REPOSITORY.glob("models/**/catalogue.toml")]:
+    for file in [REPOSITORY / "sim/explore/src/catalogue/common.toml", *REPOSITORY.glob("models/**/catalogue.toml")]:
         catalogue = tomllib.loads(file.read_text())
         settings = str([it["settings"] for it in catalogue["cure"]])
         snippets = [it for name, it in catalogue.get("snippets", {}).items() if f"{{{name}}}" not in settings]

@@ -1,6 +1,6 @@
 //! Makes one change to the text of a scenario. The rest of the text stays as it is, comments too.
 
-use fencepost_report::counterfactual::{Setting, SettingError};
+use fencepost_explore::counterfactual::{Setting, SettingError};
 use fencepost_scenario::scenario::Scenario;
 use toml_edit::{ArrayOfTables, DocumentMut, InlineTable, Item, Table, TableLike, Value, value};
 

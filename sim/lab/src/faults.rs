@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use fencepost_faults::toml::plan_to_toml;
 use fencepost_faults::{Fault, Start, show};
 use fencepost_models::lean::Order as _;
-use fencepost_report::report::html::drawing::{clause, spaced};
+use fencepost_report::html::drawing::{clause, spaced};
 use fencepost_scenario::scenario::{Outcome, Scenario};
 use serde::Serialize;
 

@@ -2,7 +2,7 @@
 
 use fencepost_faults::FaultKind;
 use fencepost_models::note::Note;
-use fencepost_report::report::html::drawing::{capitalised, spaced};
+use fencepost_report::html::drawing::{capitalised, spaced};
 use fencepost_scenario::scenario::{Backend, Outcome, Scenario};
 use fencepost_world::history::{History, RecordId};
 use fencepost_world::judge::ViolationKind;

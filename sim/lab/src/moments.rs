@@ -7,7 +7,7 @@ use fencepost_faults::{Fault, HOLDER, REQUESTER, Trigger};
 use fencepost_models::lean::VecMap;
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::Note;
-use fencepost_report::report::html::drawing::spaced;
+use fencepost_report::html::drawing::spaced;
 use fencepost_scenario::scenario::Scenario;
 use fencepost_world::history::{Event, FaultId, History, RecordId};
 use fencepost_world::{Role, SimTime};

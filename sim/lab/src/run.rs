@@ -3,8 +3,8 @@
 use fencepost_faults::FaultKind;
 use fencepost_lessons::lessons::class;
 use fencepost_lessons::lessons::waste::Waste;
-use fencepost_report::report::html::Besides;
-use fencepost_report::report::html::drawing::{SectionData, short_headline};
+use fencepost_report::html::Besides;
+use fencepost_report::html::drawing::{SectionData, short_headline};
 use fencepost_scenario::scenario::{Outcome, Scenario};
 use fencepost_timeline::evidence::level_of;
 use fencepost_timeline::words::in_shell;

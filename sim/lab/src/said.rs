@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use fencepost_faults::{Fault, Start};
-use fencepost_report::report::html::drawing::{capitalised, clause, effects, list, spaced};
+use fencepost_report::html::drawing::{capitalised, clause, effects, list, spaced};
 use fencepost_scenario::scenario::Outcome;
 use fencepost_world::judge::ViolationKind;
 use serde::{Deserialize, Serialize};

@@ -1,7 +1,7 @@
 //! Checks the goals of a task.
 
 use fencepost_lessons::lessons::class;
-use fencepost_report::report::html::drawing::capitalised;
+use fencepost_report::html::drawing::capitalised;
 use fencepost_scenario::scenario::{Outcome, Recipe, Scenario, Task};
 use fencepost_timeline::words;
 use fencepost_world::judge::ViolationKind;

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use fencepost_faults::Action;
 use fencepost_faults::toml::Accepts;
-use fencepost_report::report::html::drawing::spaced;
+use fencepost_report::html::drawing::spaced;
 use fencepost_scenario::scenario::Scenario;
 use toml_edit::DocumentMut;
 

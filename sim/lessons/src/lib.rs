@@ -1,6 +1,8 @@
 //! The lessons and their pages. `fencepost` has these modules under the same names.
 
-use fencepost_report::{corpus, counterfactual, report, scenario, writing};
+use fencepost_explore::counterfactual;
+use fencepost_report as report;
+use fencepost_scenario::{corpus, scenario};
 
 pub mod gallery;
 pub mod lessons;

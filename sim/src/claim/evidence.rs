@@ -6,12 +6,12 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use fencepost_faults::show;
 use fencepost_models::note::Note;
 use fencepost_scenario::story::why_tokens_were_refused;
+use fencepost_timeline::words;
 
 use super::possible::is_of_shop;
 use crate::judge::{Books, ViolationKind};
 use crate::scenario::Scenario;
 use crate::world::history::{Event, History};
-use crate::writing::words;
 
 /// A sweep gets a warning if less than this share of its runs came close, unless `ENOUGH` runs did.
 const LEAST_PERCENT: u64 = 5;

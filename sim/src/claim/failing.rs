@@ -4,6 +4,8 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use fencepost_timeline::words;
+
 use super::explained;
 use super::progress;
 use super::running::Running;
@@ -11,7 +13,6 @@ use crate::judge::ViolationKind;
 use crate::report::html::{self, Shown};
 use crate::scenario::{Outcome, Scenario};
 use crate::shrink::{Shrink, Shrunk};
-use crate::writing::words;
 
 /// How a claim has come to a run.
 #[derive(Clone, Copy, Debug)]

@@ -50,6 +50,7 @@ use std::borrow::Borrow;
 use std::ops::Range;
 
 use fencepost_scenario::quiet;
+use fencepost_timeline::words;
 
 use self::doubts::Pauses;
 use self::failing::Origin;
@@ -64,7 +65,6 @@ use crate::judge::ViolationKind;
 use crate::report;
 use crate::scenario::{Outcome, Scenario};
 use crate::shrink::{Shrink, Shrunk};
-use crate::writing::words;
 
 /// Starts claims about a scenario.
 pub trait Claims {

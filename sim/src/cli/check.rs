@@ -11,8 +11,8 @@ use std::time::Duration;
 use clap::ValueEnum;
 use fencepost_faults::toml::same_name;
 use fencepost_models::lean::Order as _;
-use fencepost_report::writing::paint::printable;
-use fencepost_report::writing::words::in_shell;
+use fencepost_timeline::paint::printable;
+use fencepost_timeline::words::in_shell;
 use miette::{Report, miette};
 
 use self::about::{about, list};

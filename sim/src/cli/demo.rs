@@ -5,6 +5,7 @@ use std::io::{self, IsTerminal as _, Write as _};
 use std::path::Path;
 
 use fencepost_timeline::explain::Explanation;
+use fencepost_timeline::paint::{Painter, Styled as _};
 use fencepost_timeline::story::Story;
 use miette::{Report, miette};
 
@@ -14,7 +15,6 @@ use crate::gallery::{self, GalleryError, Told};
 use crate::lessons::{self, CHAPTERS, Lesson, class};
 use crate::report::html::drawing::short_headline;
 use crate::world::history::RecordId;
-use crate::writing::paint::{Painter, Styled as _};
 
 pub fn main(arguments: &DemoArguments) -> Result<Ending, Failed> {
     let named =

@@ -6,11 +6,11 @@ use std::io::{self, BufWriter, IsTerminal, Write};
 use std::path::{MAIN_SEPARATOR, Path, PathBuf};
 
 use clap::builder::{PathBufValueParser, TypedValueParser};
+use fencepost_timeline::paint::Painter;
 use miette::{IntoDiagnostic, Report, WrapErr};
 
 use crate::report::{self, TextOptions};
 use crate::scenario::{Outcome, Scenario};
-use crate::writing::paint::Painter;
 
 pub type Out<'a> = BufWriter<Box<dyn Write + 'a>>;
 

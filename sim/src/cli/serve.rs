@@ -6,7 +6,7 @@ use std::net::SocketAddr;
 use std::os::unix::net::UnixStream;
 use std::path::PathBuf;
 
-use fencepost_report::catalogue::{Fit, release};
+use fencepost_explore::catalogue::{Fit, release};
 use miette::{IntoDiagnostic as _, Report, WrapErr as _, miette};
 use signal_hook::consts::{SIGINT, SIGTERM};
 

@@ -5,8 +5,8 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use fencepost_explore::catalogue::{CureEntry, KnownLock, Need, catalogue};
 use fencepost_faults::show;
-use fencepost_report::catalogue::{CureEntry, KnownLock, Need, catalogue};
 
 use crate::question::assume::Assumed;
 use crate::question::{Question, times};

@@ -9,10 +9,10 @@ mod typed_time;
 
 use std::time::Duration;
 
+use fencepost_explore::catalogue::{product_of, release};
+use fencepost_explore::counterfactual::{Setting, SettingError};
 use fencepost_faults::toml::{Row, parse_duration};
 use fencepost_product::Warning;
-use fencepost_report::catalogue::{product_of, release};
-use fencepost_report::counterfactual::{Setting, SettingError};
 use fencepost_scenario::scenario::{Backend, InvalidScenario, Located, Recipe, Scenario, Shop};
 use fencepost_timeline::words::in_shell;
 use toml_edit::DocumentMut;

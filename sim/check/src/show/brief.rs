@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use anstyle::Style;
 use fencepost_product::Group;
-use fencepost_report::report::html::drawing::capitalised;
+use fencepost_report::html::drawing::capitalised;
 use fencepost_timeline::paint::Styled as _;
 use fencepost_world::judge::Level;
 

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::fmt::Write as _;
 use std::ops::ControlFlow;
 
-use fencepost_report::hunt::HuntReport;
+use fencepost_explore::hunt::HuntReport;
 use fencepost_scenario::scenario::Backend;
 use fencepost_world::judge::Level;
 use serde::Serialize;

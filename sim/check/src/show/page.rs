@@ -1,7 +1,7 @@
 //! Shows a check as one HTML page without scripts and external files.
 
-use fencepost_report::report::html::prose;
-use fencepost_report::writing::web;
+use fencepost_explore::web;
+use fencepost_report::html::prose;
 use fencepost_scenario::scenario::Scenario;
 use fencepost_world::judge::Level;
 use maud::{Markup, html};

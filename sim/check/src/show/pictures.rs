@@ -2,7 +2,7 @@
 
 use fencepost_models::lean::Order as _;
 use fencepost_product::Group;
-use fencepost_report::report::html::animated_alone;
+use fencepost_report::html::animated_alone;
 use fencepost_world::judge::Level;
 use maud::{Markup, html};
 

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use fencepost_faults::show;
 use fencepost_models::lean::Order as _;
-use fencepost_report::report::html::drawing::spaced;
+use fencepost_report::html::drawing::spaced;
 use fencepost_scenario::scenario::Backend;
 use fencepost_search::table::HOLDER_KILLED;
 use fencepost_world::judge::Level;

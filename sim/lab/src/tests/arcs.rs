@@ -1,6 +1,6 @@
 //! The arc of the main lessons. `tests/browser` plays each arc to its end.
 
-use fencepost_report::report::html::drawing::Picture;
+use fencepost_report::html::drawing::Picture;
 use fencepost_scenario::corpus;
 use fencepost_scenario::scenario::Scenario;
 use serde_json::json;

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use fencepost_models::note::Note;
+use fencepost_timeline::words::count;
 
 use super::Step;
 use crate::scenario::{Outcome, Recipe, Scenario};
-use crate::writing::words::count;
 
 const BUYERS: [u16; 4] = [2, 5, 10, 20];
 

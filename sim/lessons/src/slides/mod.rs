@@ -7,13 +7,13 @@ mod run;
 #[cfg(test)]
 mod tests;
 
+use fencepost_explore::web;
 use maud::{Markup, PreEscaped, html};
 
 use self::lecture::{Cue, LECTURE, Part, Scene, TITLE};
 use self::run::Run;
 use crate::report::html::drawing::{PICTURE_STYLE, Shape, Tone, short_headline};
 use crate::report::html::prose;
-use crate::writing::web;
 
 /// The name of the page in the site's folder.
 pub const SLIDES: &str = "slides.html";

@@ -1,7 +1,7 @@
 //! The page with the form for `check`. Its script fills in the answer.
 
 use fencepost::check::{KnownLock, PAGE_STYLE, known_locks};
-use fencepost_report::writing::web;
+use fencepost_explore::web;
 use maud::{Markup, html};
 
 const STYLE: &str = include_str!("../../page/check.css");

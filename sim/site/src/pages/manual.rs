@@ -2,7 +2,7 @@
 
 use fencepost::report::html::drawing;
 use fencepost::scenario::Backend;
-use fencepost_report::writing::web;
+use fencepost_explore::web;
 use maud::{Markup, PreEscaped, html};
 use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
 

@@ -9,7 +9,7 @@ use fencepost::check::{
     with_small_stock,
 };
 use fencepost::scenario::{Scenario, render};
-use fencepost_report::writing::words::in_shell;
+use fencepost_timeline::words::in_shell;
 use serde::{Deserialize, Serialize};
 
 /// The width of refusals in letters.

@@ -3,7 +3,7 @@
 use std::io::{self, Write as _};
 
 use fencepost_models::lean::Order as _;
-use fencepost_report::writing::paint::{PAGE_WIDTH, wrap};
+use fencepost_timeline::paint::{PAGE_WIDTH, wrap};
 
 use super::output;
 use crate::check::{Check, KnownLock, Question, known_locks};

@@ -4,4 +4,4 @@ pub mod drivers;
 #[cfg(test)]
 mod tests;
 
-pub use fencepost_report::catalogue::{KnownLock, UnknownLock, UsedFor, find, known_locks};
+pub use fencepost_explore::catalogue::{KnownLock, UnknownLock, UsedFor, find, known_locks};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_report::hunt::{HuntWaits, Most, Series};
+use fencepost_explore::hunt::{HuntWaits, Most, Series};
 use fencepost_world::judge::ViolationKind;
 use serde::Serialize;
 

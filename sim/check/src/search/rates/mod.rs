@@ -5,7 +5,7 @@ pub(crate) mod table;
 mod trouble;
 mod worst;
 
-use fencepost_report::hunt::HuntError;
+use fencepost_explore::hunt::HuntError;
 use fencepost_scenario::scenario::Scenario;
 
 pub use self::measure::{TroubleReport, measure};

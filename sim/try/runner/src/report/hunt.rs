@@ -5,7 +5,7 @@ use std::ops::Range;
 use std::time::Duration;
 
 use anstyle::Style;
-use fencepost_report::hunt::wilson;
+use fencepost_explore::hunt::wilson;
 use fencepost_scenario::seeds::show_range;
 use fencepost_timeline::paint::{label, printable};
 use fencepost_timeline::words;

@@ -3,7 +3,7 @@
 use std::io;
 
 use fencepost_check::GroupReport;
-use fencepost_report::report::RunReport;
+use fencepost_report::RunReport;
 use fencepost_scenario::scenario::Scenario;
 use fencepost_try_logic::checkers::collision::Collision;
 use fencepost_try_logic::checkers::{Doubt, Evidence, Inconclusive};

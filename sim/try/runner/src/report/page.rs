@@ -1,6 +1,6 @@
 //! Writes a trial for browsers: the page of a simulated run, with what only a real program has.
 
-use fencepost_report::report::html::{self, Shown};
+use fencepost_report::html::{self, Shown};
 use fencepost_scenario::scenario::Scenario;
 use fencepost_timeline::words;
 use fencepost_try_logic::log::{CopyReport, OutputLine};

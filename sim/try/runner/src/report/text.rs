@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use anstyle::{AnsiColor, Style};
 use fencepost_faults::show;
-use fencepost_report::report::parts;
+use fencepost_report::parts;
 use fencepost_timeline::paint::{PAGE_WIDTH, Painter, Styled as _, label, printable};
 use fencepost_timeline::words;
 use fencepost_try_logic::checkers::{VERIFY, has_nothing_to_judge, is_advice};

@@ -1,0 +1,118 @@
+//! The verdict of a hunt that found nothing, and could not have found a failure.
+
+pub use fencepost_timeline::evidence::Untested;
+
+use super::report::HuntReport;
+
+impl HuntReport {
+    /// Returns the reason why this hunt says little about the lock. Returns `None` if the hunt found
+    /// something, if its runs could have shown a failure, or if no seed has run.
+    ///
+    /// ```
+    /// use fencepost::hunt::{Hunt, Untested};
+    /// use fencepost::scenario::{FaultKind, Scenario};
+    ///
+    /// let sale = Scenario::default();
+    /// let calm = Hunt::new(sale.clone(), 0..5).run()?;
+    /// assert_eq!(calm.untested(), Some(Untested::NoFaultTried));
+    /// let disturbed = Hunt::new(sale.under(&[FaultKind::Delay], 3), 0..5).run()?;
+    /// assert_eq!(disturbed.untested(), None);
+    /// # Ok::<(), fencepost::hunt::HuntError>(())
+    /// ```
+    pub fn untested(&self) -> Option<Untested> {
+        if self.seeds == 0 || self.has_findings() {
+            return None;
+        }
+        let idle = match self.faults.is_empty() {
+            true => Some(Untested::NoFaultTried),
+            false => {
+                self.faults.values().all(|runs| runs.fired == 0).then_some(Untested::NoFaultFired)
+            }
+        };
+        match self.evidence {
+            Some(evidence) => evidence.untested(idle),
+            None => idle.or(Some(Untested::SalesNotCounted)),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use fencepost_scenario::scenario::{FaultKind, Recipe, Scenario};
+    use fencepost_world::judge::ViolationKind::TwoHolders;
+
+    use super::super::{Hunt, TextOptions, json, text};
+    use super::*;
+
+    fn hunted(scenario: Scenario) -> (HuntReport, String, serde_json::Value) {
+        let report = Hunt::new(scenario, 0..20).run().unwrap();
+        let mut object = Vec::new();
+        json(&report, None, &mut object).unwrap();
+        let page = text(&report, &TextOptions::default());
+        (report, page, serde_json::from_slice(&object).unwrap())
+    }
+
+    #[test]
+    fn a_hunt_without_faults_names_the_lines_that_add_some() {
+        let (report, page, object) = hunted(Scenario::default());
+        assert!(page.contains("\nresult    no fault was tried\n"), "{page}");
+        assert!(!page.contains("nothing was wrong"), "{page}");
+        assert_eq!(object["untested"], "no-fault-tried");
+        assert!(report.is_as_expected(), "the exit code stays");
+        let lines = page.lines().skip_while(|line| !line.contains("[random_faults]")).take(2);
+        let lines: Vec<&str> = lines.collect();
+        let with_them = format!("{}\n{}", Scenario::default().to_toml(), lines.join("\n"));
+        let scenario = Scenario::from_toml("sale.toml", &with_them).unwrap();
+        let (report, page, object) = hunted(scenario);
+        assert_eq!((report.untested(), object.get("untested")), (None, None), "{page}");
+    }
+
+    #[test]
+    fn faults_without_an_effect_are_named() {
+        let idle = Scenario::default().under(&[FaultKind::SlowDisk, FaultKind::Failover], 2);
+        let (_, page, object) = hunted(idle);
+        assert!(
+            page.contains("\nresult    no fault had an effect: slow-disk, failover\n"),
+            "{page}"
+        );
+        assert_eq!(object["untested"], "no-fault-fired");
+    }
+
+    #[test]
+    fn runs_without_a_rival_or_an_end_of_their_pause_are_not_accepted() {
+        let toml = fencepost_scenario::corpus::find("paused-holder").unwrap().toml;
+        let sale = Scenario::from_toml("sale", toml).unwrap().but(|s| s.expect = None);
+        let (_, _, object) = hunted(sale.clone().but(|s| s.shop.buyers = 1));
+        assert_eq!(object["untested"], "no-rival");
+        let (report, page, _) = hunted(sale.but(|s| s.faults[0].length = Some(s.duration)));
+        assert!(page.contains("result    the time ended before a late write"), "{page}");
+        assert!(!report.overlaps_at_most());
+    }
+
+    #[test]
+    fn runs_that_end_before_a_deadlock_counts_are_not_judged() {
+        let toml = "title = 'Two'\nduration = '20s'\nbackend.kind = 'redis'\nlock.recipe = 'redisson'\n\
+                    shop.second_lock = 'opposite-order'\nshop.stock = 1000\nlock.watchdog_timeout = '10s'";
+        let two = Scenario::from_toml("two", toml).unwrap().under(&[FaultKind::Delay], 1);
+        assert_eq!(hunted(two).0.level(), fencepost_world::judge::Level::NotJudged);
+    }
+
+    #[test]
+    fn a_finding_without_faults_is_a_finding() {
+        let race = Scenario::default().but(|s| (s.lock, s.backend) = (Recipe::None, None));
+        let (report, page, object) = hunted(race);
+        assert!(report.has_findings() && page.contains("\nresult    found: "), "{page}");
+        assert_eq!(object.get("untested"), None);
+    }
+
+    #[test]
+    fn an_expected_violation_that_no_fault_could_cause_is_still_missing() {
+        let expecting = Scenario::default().but(|s| s.expect = Some([TwoHolders].into()));
+        let (report, page, _) = hunted(expecting);
+        assert!(
+            page.contains("result    no fault was tried, but expected: two-holders\n"),
+            "{page}"
+        );
+        assert!(!report.is_as_expected());
+    }
+}

@@ -1,0 +1,46 @@
+//! The title of a run's page.
+
+use fencepost_scenario::scenario::Outcome;
+use fencepost_timeline::words;
+use fencepost_world::judge::{Verdict, ViolationKind};
+
+use super::headline::refuses_all;
+
+/// Returns the violations of a run in one line, such as `Two holders of one lock; 2 sold of 1`.
+pub fn claim(outcome: &Outcome) -> String {
+    let verdict = &outcome.verdict;
+    let kinds = verdict.kinds();
+    let mut said: Vec<String> = kinds.iter().map(|kind| of_kind(*kind, verdict)).collect();
+    if said.is_empty() {
+        said.push(
+            if refuses_all(verdict) { "nothing sold" } else { "nothing went wrong" }.to_owned(),
+        );
+    }
+    if verdict.books.fenced_off > 0 {
+        let requests = words::count(verdict.books.fenced_off, "request", "requests");
+        said.push(format!("{requests} refused by the store"));
+    }
+    capitalised(&said.join("; "))
+}
+
+fn of_kind(kind: ViolationKind, verdict: &Verdict) -> String {
+    let books = &verdict.books;
+    match kind {
+        ViolationKind::TwoHolders if verdict.max_holders > 2 => {
+            format!("{} holders of one lock", verdict.max_holders)
+        }
+        ViolationKind::Oversell if books.sold > books.initial => {
+            format!("{} sold of {}", books.sold, books.initial)
+        }
+        ViolationKind::TooManyHolders => {
+            format!("{} holders of one semaphore", verdict.max_holders)
+        }
+        _ => kind.sentence(|row| row.title),
+    }
+}
+
+fn capitalised(text: &str) -> String {
+    let mut letters = text.chars();
+    let first = letters.next().map(|first| first.to_uppercase().to_string()).unwrap_or_default();
+    first + letters.as_str()
+}

@@ -1,0 +1,199 @@
+//! The headline of a run's page, in plain words.
+
+use std::cmp::Reverse;
+
+use fencepost_scenario::scenario::{Outcome, Scenario};
+use fencepost_timeline::evidence::{level_of, untested_by};
+use fencepost_timeline::words;
+pub use fencepost_timeline::words::{capitalised, clause, list, spaced};
+use fencepost_world::judge::{Level, Verdict, ViolationKind};
+
+/// A headline with more faults than this gives only their number.
+const MOST_FAULTS: usize = 2;
+
+pub const fn refuses_all(verdict: &Verdict) -> bool {
+    verdict.books.sold == 0 && verdict.books.fenced_off > 0
+}
+
+/// Returns one or two sentences, such as `After buyer-1 stops for 15 s, two buyers hold the lock at once, and the only
+/// piece is sold twice.`
+pub fn headline(scenario: &Scenario, outcome: &Outcome) -> String {
+    let verdict = &outcome.verdict;
+    let effects = effects(verdict);
+    let events = capitalised(&match (faults(outcome), effects.is_empty()) {
+        (None, true) => "nothing goes wrong.".to_owned(),
+        (None, false) => format!("{}.", list(&effects)),
+        (Some(faults), true) => format!("nothing goes wrong, although {faults}."),
+        (Some(faults), false) => format!("after {faults}, {}.", list(&effects)),
+    });
+    let refused = verdict.books.fenced_off;
+    let requests = words::count(refused, "request", "requests");
+    if refuses_all(verdict) {
+        let unsold = format!("Nothing is sold, and the store refuses {requests}.");
+        return if effects.is_empty() { unsold } else { format!("{events} {unsold}") };
+    }
+    if let Some(untested) = untested_by(scenario, outcome) {
+        return format!("Nothing goes wrong, but {}.", untested.in_words());
+    }
+    match (level_of(scenario, outcome), refused) {
+        (Level::Overlaps, 0) => format!("{events} This run loses no data."),
+        (Level::Overlaps, _) => {
+            format!("Nothing is sold twice, and the store refuses {requests}. {events}")
+        }
+        (_, 0) => events,
+        _ => format!("{events} The store refuses {requests}."),
+    }
+}
+
+/// Returns the worst result of a run in one short sentence, such as `The only piece is sold twice.`
+pub fn short_headline(scenario: &Scenario, outcome: &Outcome) -> String {
+    let verdict = &outcome.verdict;
+    let worst = verdict.kinds().into_iter().min_by_key(|kind| Reverse(Level::of([*kind])));
+    let requests = words::count(verdict.books.fenced_off, "request", "requests");
+    capitalised(&match (worst, untested_by(scenario, outcome)) {
+        (Some(kind), _) if Level::of([kind]) > Level::Overlaps => {
+            format!("{}.", effect(kind, verdict))
+        }
+        _ if refuses_all(verdict) => format!("nothing is sold, and the store refuses {requests}."),
+        (_, Some(untested)) => format!("nothing goes wrong, but {}.", untested.in_words()),
+        _ if verdict.books.fenced_off > 0 => {
+            format!("nothing is sold twice, and the store refuses {requests}.")
+        }
+        (Some(kind), None) => format!("{}, but no data are lost.", effect(kind, verdict)),
+        (None, None) => "nothing goes wrong.".to_owned(),
+    })
+}
+
+/// Returns a clause for each kind of violation, except those that follow from another one.
+pub fn effects(verdict: &Verdict) -> Vec<String> {
+    let kinds = verdict.kinds();
+    let has = |kind: &ViolationKind| kinds.contains(kind);
+    let follows = |kind: &ViolationKind| match kind {
+        ViolationKind::StaleWrite => has(&ViolationKind::Oversell),
+        ViolationKind::TokenRegression => has(&ViolationKind::TwoHolders),
+        _ => false,
+    };
+    let named = kinds.iter().filter(|kind| !follows(kind));
+    named.map(|kind| effect(*kind, verdict)).collect()
+}
+
+/// Describes a violation with the numbers of the run.
+pub fn effect(kind: ViolationKind, verdict: &Verdict) -> String {
+    let books = &verdict.books;
+    match kind {
+        ViolationKind::TwoHolders if verdict.max_holders > 2 => {
+            format!("{} buyers hold the lock at once", verdict.max_holders)
+        }
+        ViolationKind::TooManyHolders => {
+            format!("{} buyers work under the semaphore at once", verdict.max_holders)
+        }
+        ViolationKind::Oversell if books.sold <= books.initial => {
+            "the shop loses count of its stock".to_owned()
+        }
+        ViolationKind::Oversell if books.initial == 1 && books.sold == 2 => {
+            "the only piece is sold twice".to_owned()
+        }
+        ViolationKind::Oversell => {
+            let sold = words::count(books.sold, "piece", "pieces");
+            format!("the shop sells {sold} but has only {}", books.initial)
+        }
+        ViolationKind::NoProgress if books.sold > 0 => "the shop stops selling".to_owned(),
+        _ => kind.sentence(|row| row.clause),
+    }
+}
+
+/// The faults that had an effect before the first violation. A lock is stuck long after its cause.
+pub fn faults(outcome: &Outcome) -> Option<String> {
+    let first = outcome.verdict.violations.first();
+    let until = first.filter(|first| !first.kind.row().is_late).map(|first| first.at);
+    let in_time = |began| until.is_none_or(|until| began <= until);
+    let struck = outcome.run.faults.iter().filter(|one| one.fired);
+    let struck = struck.filter(|one| one.began_at.is_some_and(in_time));
+    let clauses: Vec<String> = struck.map(|one| clause(&one.fault)).collect();
+    match clauses.len() {
+        0 => None,
+        number if number > MOST_FAULTS => Some(format!("{number} faults hit the system")),
+        _ => Some(list(&clauses)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use fencepost_scenario::corpus;
+
+    use super::*;
+
+    #[test]
+    fn a_headline_says_what_happened_in_plain_words() {
+        let cases = [
+            (
+                "paused-holder",
+                "After buyer-1 stops for 15 s, two buyers hold the lock at once, and the only piece is sold twice.",
+            ),
+            ("race", "The shop sells 6 pieces but has only 5."),
+            (
+                "paused-holder-reads-and-writes",
+                "Nothing is sold twice, and the store refuses 1 request. After buyer-1 stops for 15 s, two buyers hold the lock at once.",
+            ),
+            ("crash-while-holding", "Nothing goes wrong, although buyer-1 crashes."),
+        ];
+        for (name, said) in cases {
+            let known = corpus::find(name).unwrap();
+            let scenario = Scenario::from_toml(name, known.toml).unwrap();
+            assert_eq!(headline(&scenario, &scenario.run(scenario.seed).unwrap()), said, "{name}");
+        }
+    }
+
+    #[test]
+    fn a_short_headline_has_only_the_worst_result() {
+        for (name, said) in [
+            ("redlock-restart-forgets", "The only piece is sold twice."),
+            ("every-order-refused", "Every order fails."),
+            ("no-lock-crowd", "The shop stops selling."),
+            ("stale-claim", "Nothing is sold twice, and the store refuses 1 request."),
+            ("crash-while-holding", "Nothing goes wrong."),
+        ] {
+            let scenario = Scenario::from_toml(name, corpus::find(name).unwrap().toml).unwrap();
+            assert_eq!(short_headline(&scenario, &scenario.run(scenario.seed).unwrap()), said);
+        }
+    }
+
+    fn headline_of(name: &str, change: impl FnOnce(&mut Scenario)) -> (Level, String) {
+        let scenario = Scenario::from_toml(name, corpus::find(name).unwrap().toml).unwrap();
+        let scenario = scenario.but(change);
+        let outcome = scenario.run(scenario.seed).unwrap();
+        (level_of(&scenario, &outcome), headline(&scenario, &outcome))
+    }
+
+    #[test]
+    fn a_run_that_could_not_fail_says_why() {
+        let (level, said) =
+            headline_of("paused-holder", |s| (s.faults, s.expect) = (Vec::new(), None));
+        assert_eq!(level, Level::NotJudged);
+        assert_eq!(said, "Nothing goes wrong, but no fault was tried.");
+    }
+
+    #[test]
+    fn an_overlap_that_the_store_has_not_stopped_begins_with_the_overlap() {
+        let (level, said) = headline_of("paused-holder", |s| s.shop.stock = 0);
+        assert_eq!(level, Level::Overlaps);
+        assert!(said.starts_with("After buyer-1 stops for 15 s, "), "{said}");
+        assert!(said.ends_with(" at once. This run loses no data."), "{said}");
+    }
+
+    #[test]
+    fn a_store_that_refuses_every_order_is_no_good_news() {
+        let (level, said) =
+            headline_of("race", |s| s.shop.fencing = fencepost_scenario::scenario::Fencing::Writes);
+        assert_eq!(level, Level::NotJudged);
+        assert!(said.starts_with("Nothing is sold, and the store refuses "), "{said}");
+        assert!(!said.contains("goes wrong") && !said.contains("late"), "{said}");
+    }
+
+    #[test]
+    fn durations_have_a_space_before_the_unit() {
+        let millis = std::time::Duration::from_millis;
+        let said = [millis(15_000), millis(1_500), millis(20), millis(0)].map(spaced);
+        assert_eq!(said, ["15 s", "1.5 s", "20 ms", "0 s"]);
+    }
+}

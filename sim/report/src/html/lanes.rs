@@ -1,0 +1,60 @@
+//! The lanes of the diagram, from the top: clients, servers, the store, other nodes.
+
+use fencepost_models::machine::NodeId;
+use fencepost_models::note::Note;
+use fencepost_timeline::roles::Roles;
+use fencepost_world::history::History;
+use serde::Serialize;
+
+use super::picture::{Rank, ranks};
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Lane {
+    pub node: NodeId,
+    pub part: Role,
+    /// The number by which the lanes of servers name this client, or 0 for other nodes.
+    pub number: usize,
+    /// A server's role at the first grant, and its last role if that is another one.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    ranks: Vec<&'static str>,
+}
+
+/// The part that a node has in the run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Role {
+    /// A client of the lock.
+    Client,
+    /// A server that has the lock.
+    Server,
+    /// The store that the lock protects.
+    Store,
+    /// Sentinels, the orders' own store, the background load, an operator.
+    Other,
+}
+
+/// Returns the lanes of a run.
+pub fn lanes(history: &History, roles: &Roles) -> Vec<Lane> {
+    let clients = roles.clients.iter().zip(1..).map(|(node, number)| (*node, Role::Client, number));
+    let servers = roles.servers.iter().map(|node| (*node, Role::Server, 0));
+    let store = roles.store.iter().map(|node| (*node, Role::Store, 0));
+    let known: Vec<_> = clients.chain(servers).chain(store).collect();
+    let all = (0..).map(NodeId).take(history.nodes.len());
+    let others = all.filter(|node| !known.iter().any(|(known, ..)| known == node));
+    let others: Vec<_> = others.map(|node| (node, Role::Other, 0)).collect();
+    let (mut first, mut last) = (None, ranks(history, roles));
+    for (_, record, note) in history.notes() {
+        if let Some(rank) = Rank::after(note) {
+            last.insert(record.node, rank);
+        } else if matches!(note, Note::Acquired { .. }) {
+            first.get_or_insert_with(|| last.clone());
+        }
+    }
+    let lane = |(node, part, number)| {
+        let both = first.iter().chain([&last]).filter_map(|it| it.get(&node));
+        let mut ranks: Vec<&str> = both.map(|it| it.word()).collect();
+        ranks.dedup();
+        Lane { node, part, number, ranks }
+    };
+    known.into_iter().chain(others).map(lane).collect()
+}
