@@ -1,34 +1,31 @@
 //! Follows who has the lock. The copies' lines and commands become the notes that a simulated client writes.
 
+mod notes;
+mod requests;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use fencepost_models::machine::{ConnectionId, Context, InputId, NodeId};
-use fencepost_models::message::{Message, Sort};
-use fencepost_models::note::{Freed, Name, Note};
-use fencepost_protocols::Purpose;
+use fencepost_models::message::Sort;
+use fencepost_models::note::{Name, Note};
 use fencepost_scenario::backends::protocol::{ClientProtocol, LockRequest, RequestForm};
 use fencepost_search::{Facts, State};
 use fencepost_try_logic::lease::Expiry;
-use fencepost_try_logic::log::{self, HeldKey, Leftover, LockCommands, LockRecord, LockState};
+use fencepost_try_logic::log::{self, HeldKey, Leftover, LockRecord, LockState};
 use fencepost_try_logic::plan::Reading;
 use fencepost_world::SimTime;
-use fencepost_world::history::{Envelope, History, Record, RecordId};
+use fencepost_world::history::{History, RecordId};
 use fencepost_world::judge::LockHome;
-use fencepost_world::owners::LockChange;
 
-use super::commands::sort;
+pub use self::notes::Change;
 use super::protocol::Line;
 use super::reentries::Reentries;
 use super::znodes::Znodes;
 use crate::readable::plain;
-use crate::servers::wire::statement;
 
 /// An older reply is not the cause of a line `acquired`.
 const RECENT: Duration = Duration::from_millis(100);
-
-/// The simulated Redis loads more than 30,000 commands in this time.
-const LOADING: Duration = Duration::from_millis(50);
 
 /// The name of the lock if the copies ask no server for one.
 const UNNAMED: Name = Name::from_static("lock");
@@ -38,16 +35,6 @@ const IN_DATABASE: Name = Name::from_static("the lock");
 
 /// A key with a shorter lease is no lock. Symfony tests the server with a key of 1 ms.
 const SHORTEST_LEASE: Duration = Duration::from_millis(10);
-
-/// A copy's lock is among this many keys that it has last asked for.
-const MOST_REQUESTS: usize = 8;
-
-/// A change of the lock on a server.
-pub enum Change {
-    /// A command of this copy has freed the lock. A holder may say so only when the next copy has it.
-    Released(usize),
-    Expired,
-}
 
 /// The state of the lock, as the copies and the servers see it.
 #[derive(Default)]
@@ -61,7 +48,7 @@ pub struct LockTracker {
     keys: BTreeSet<Name>,
     /// The scripts that a copy has sent before its first hold. A renewal can have the same form, but is none of them.
     first_scripts: BTreeSet<bytes::Bytes>,
-    /// The other scripts that have freed the lock. [`LockCommands::freeing`] cannot replace them:
+    /// The other scripts that have freed the lock. [`log::LockCommands::freeing`] cannot replace them:
     /// it also has the first scripts, and one of those may both take and free the lock.
     releasing_scripts: BTreeSet<bytes::Bytes>,
     /// The forms of the commands that have brought a copy the lock.
@@ -340,103 +327,6 @@ impl LockTracker {
         }
     }
 
-    /// Whether a script is known as the release, although it has the form of one that takes the lock.
-    pub fn is_release_like_take(&self, protocol: &dyn ClientProtocol, message: &Message) -> bool {
-        protocol.lock_request(message).is_some_and(|it| self.is_known_release(message, it.form))
-    }
-
-    /// The same for a request whose form is known.
-    fn is_known_release(&self, message: &Message, form: RequestForm) -> bool {
-        script(message, form).is_some_and(|it| self.releasing_scripts.contains(it))
-            && self.forms.contains(&form)
-    }
-
-    pub fn on_request(
-        &mut self,
-        protocol: &dyn ClientProtocol,
-        node: NodeId,
-        message: &Message,
-        context: &mut Context<'_>,
-    ) {
-        let Some(number) = self.copy(node) else { return };
-        if self.infers_jobs {
-            return;
-        }
-        // A copy that works on other items does not wait for a free lock.
-        if self.copies[number].has_moved_on && self.owner.is_none() {
-            self.copies[number].give_up(context);
-        }
-        // Only the copy's line shows whether a real server has granted a lock.
-        let asks_database =
-            !self.infers_holds && statement(message).is_some_and(|it| it.purpose == Purpose::Lock);
-        let in_database = asks_database.then_some(LockRequest {
-            lock: IN_DATABASE,
-            form: RequestForm::Queue,
-            lease: None,
-        });
-        let lock = self.lock();
-        let request = protocol.lock_request(message).or(in_database);
-        let deleted = protocol.deletes(message).zip(self.copies[number].session);
-        let spare = deleted.filter(|(node, session)| {
-            !self.infers_holds && self.znodes.has_sibling(node, *session)
-        });
-        let stays = spare.is_some();
-        // The node of a rival could have been between the two.
-        self.unprotected +=
-            u32::from(self.holds(number) && spare.is_some_and(|it| self.znodes.is_first(&it.0)));
-        let releases = |lock: &Name| {
-            protocol.releases(message, lock) && !stays
-                || *lock == IN_DATABASE
-                    && statement(message).is_some_and(|it| it.purpose == Purpose::Release)
-        };
-        let script = request.as_ref().and_then(|it| script(message, it.form));
-        let request = request.filter(|it| !self.is_known_release(message, it.form));
-        self.first_scripts.extend(script.filter(|_| self.copies[number].holds == 0).cloned());
-        let asks_anew =
-            request.as_ref().is_some_and(|it| it.lock == lock && self.forms.contains(&it.form))
-                && (!self.infers_holds || script.is_none_or(|it| self.first_scripts.contains(it)));
-        if self.infers_holds && asks_anew {
-            self.release(number, context);
-        }
-        if self.owns(number) {
-            self.last = Some(number);
-            if releases(&lock) {
-                self.free(None);
-            } else if let Some(left) = self.leftovers.last_mut().filter(|it| it.until.is_none()) {
-                left.has_asked |= protocol.names_lock(message, &lock)
-                    && !asks_anew
-                    && self.copies[number].waits.is_none();
-            }
-        }
-        let copy = &mut self.copies[number];
-        if let Some((lock, _)) = &copy.hold {
-            self.last = Some(number);
-            copy.is_looking |= protocol.names_lock(message, lock);
-            if releases(lock) {
-                self.release(number, context);
-            }
-            return;
-        }
-        let Some(request) = request else { return };
-        let key = self.requested.entry(request.lock.clone()).or_default();
-        key.lease = key.lease.max(request.lease);
-        // Otherwise it is another key, or a script that gives back what the copy has lost.
-        let is_for_lock = self.lock.is_none()
-            || self.keys.contains(&request.lock) && self.forms.contains(&request.form);
-        if is_for_lock && copy.waits.as_ref().is_none_or(|(waits, _)| *waits != request.lock) {
-            copy.give_up(context);
-            copy.waits = Some((request.lock.clone(), self.now));
-            context.note(Note::Acquiring { lock: request.lock.clone(), thread: 0 });
-        }
-        if is_for_lock {
-            (copy.pending, copy.asked) = (Pending::Nothing, self.now);
-            (copy.granted_on, copy.has_moved_on) = (None, false);
-        }
-        copy.requests.retain(|earlier| earlier.lock != request.lock);
-        copy.requests.push(request);
-        copy.requests.drain(..copy.requests.len().saturating_sub(MOST_REQUESTS));
-    }
-
     /// A copy reads the stock without having said that it has the lock. Returns whether this is its
     /// first read since a server has granted it the lock.
     pub fn read_early(&mut self, copy: usize) -> bool {
@@ -589,173 +479,6 @@ impl LockTracker {
         client.requests.clear();
     }
 
-    /// Returns whether the reply answers a holder's look at its lock.
-    pub fn on_reply(
-        &mut self,
-        protocol: &dyn ClientProtocol,
-        copy: usize,
-        record: RecordId,
-        at: SimTime,
-        Envelope { message, connection, .. }: &Envelope,
-    ) -> bool {
-        self.session = self.session.max(protocol.session_timeout(message));
-        self.follow_queue(copy, message, at);
-        let client = &mut self.copies[copy];
-        client.last_reply = Some((record, at));
-        if let Some(offered) = protocol.session(message) {
-            client.offers.insert(*connection, (offered, at));
-        } else if let Some((new, since)) = client.offers.remove(connection)
-            && client.session.replace(new).is_some_and(|old| old != new)
-        {
-            self.lost_sessions += 1;
-            if client.waits.is_some() && client.asked < since {
-                client.pending = Pending::Expiry;
-            }
-        }
-        std::mem::take(&mut client.is_looking)
-            && client.hold.is_some()
-            && !protocol.is_error(message)
-    }
-
-    fn follow_queue(&mut self, copy: usize, reply: &Message, at: SimTime) {
-        let client = &mut self.copies[copy];
-        let session = client.session.filter(|_| self.follows_queues);
-        let Some(queue) = session.and_then(|it| self.znodes.granted_by(reply, it)) else { return };
-        client.has_moved_on |= client.is_like_awaited(&queue);
-        if client.waits.as_ref().is_some_and(|(lock, _)| *lock == queue) {
-            client.pending = Pending::Grant;
-            self.grant(copy, at);
-        }
-    }
-
-    /// Returns how a server's note changes the lock. `unix_time` is the time on the server's clock,
-    /// if that is known.
-    pub fn on_note(
-        &mut self,
-        protocol: &dyn ClientProtocol,
-        (history, record): (&History, &Record),
-        note: &Note,
-        unix_time: Option<Duration>,
-        commands: &mut LockCommands,
-    ) -> Option<Change> {
-        if let Some(session) = self.znodes.follow(note, &self.lock()) {
-            let holds = |it: &Client| it.session == Some(session) && it.hold.is_some();
-            self.unprotected += u32::from(self.copies.iter().any(holds));
-        }
-        if protocol.is_from_leader(note) {
-            self.leader = Some(record.node);
-        } else if matches!(note, Note::Promoted) {
-            (self.promoted, self.switched) = (Some(record.node), 0);
-        } else if matches!(note, Note::Sentinel { event: "+switch-master", .. }) {
-            self.switched += 1;
-        }
-        let (name, lock_change) = LockChange::of(note)?;
-        let name = Name::from(bytes::Bytes::copy_from_slice(name));
-        let request = history.brought_by(record).map(|message| history.message(message));
-        let sender = request.map(|it| it.from);
-        // A real server does not say which client has deleted the key.
-        let by = sender.map_or(self.last, |sender| self.copy(sender));
-        let home = self.requested.get(&name).and_then(|key| key.home);
-        let is_of_replica = sender.is_some() && by.is_none() && home != Some(record.node);
-        if matches!(lock_change, LockChange::Freed { .. })
-            && self.lock.as_ref().is_none_or(|it| *it == name)
-        {
-            self.copies
-                .iter_mut()
-                .for_each(|it| _ = it.granted_on.take_if(|on| *on == record.node));
-            self.reentries.free(record.node);
-        }
-        if let (LockChange::Freed { .. }, Some(key)) = (&lock_change, self.requested.get_mut(&name))
-        {
-            key.taken_on.remove(&record.node);
-        }
-        match lock_change {
-            // The master may have granted the lock again by now.
-            LockChange::Freed { .. } if is_of_replica => None,
-            LockChange::Granted { until_ms, mark, .. } => {
-                let key = self.requested.get_mut(&name)?;
-                let before = key.taken_on.insert(record.node, mark.to_vec());
-                // A refused copy may send `EXPIRE` for the key of the holder.
-                let is_only_expiry = before.as_deref() == Some(mark)
-                    && request.is_some_and(|it| protocol.lock_request(&it.message).is_none());
-                let mut granted = None;
-                // Replicas note it too, because of a message from their master.
-                if let Some(copy) = sender.and(by) {
-                    key.home = Some(record.node);
-                    // The server may have lost the key in a crash, which leaves no note.
-                    if before.is_none() {
-                        self.reentries.free(record.node);
-                    }
-                    let client = &mut self.copies[copy];
-                    if !is_only_expiry
-                        && client.waits.as_ref().is_some_and(|(lock, _)| *lock == name)
-                    {
-                        (client.pending, granted) = (Pending::Grant, Some(copy));
-                        client.granted_on = Some(record.node);
-                    }
-                    client.has_moved_on |= self.infers_holds && client.is_like_awaited(&name);
-                }
-                let left = until_ms
-                    .zip(unix_time)
-                    .map(|(until, now)| Duration::from_millis(until).saturating_sub(now));
-                key.lease = key.lease.max(left);
-                if before.is_none() && granted.is_some() {
-                    commands.granting.extend(request.and_then(sort));
-                }
-                if let Some(copy) = granted {
-                    self.reentries.grant(copy, record.node);
-                    self.grant(copy, record.at);
-                }
-                None
-            }
-            LockChange::Freed { cause: Freed::Released, .. } => {
-                let is_lock = self.keys.contains(&name);
-                if is_lock || self.lock.is_none() {
-                    commands.freeing.extend(request.and_then(sort));
-                    let script = request.and_then(|sent| {
-                        script(&sent.message, protocol.lock_request(&sent.message)?.form)
-                    });
-                    self.releasing_scripts
-                        .extend(script.filter(|it| !self.first_scripts.contains(*it)).cloned());
-                    self.free(None);
-                }
-                let client = &mut self.copies[by?];
-                // A late release of an earlier hold does not end this one.
-                let is_late = request.is_some_and(|it| history.sent_at(it) < client.asked);
-                if is_late && client.hold.is_some() {
-                    return None;
-                }
-                // RedLock gives back the grants of a minority.
-                if client.pending == Pending::Grant {
-                    client.pending = Pending::Nothing;
-                }
-                if !self.keys.contains(&name) && sender.is_some() {
-                    client.requests.retain(|request| request.lock != name);
-                }
-                client.has_freed |= client.hold.as_ref().is_some_and(|(lock, _)| *lock == name);
-                by.filter(|_| is_lock).map(Change::Released)
-            }
-            LockChange::Freed { .. } => {
-                if self.requested.get(&name).is_some_and(|key| key.home == Some(record.node)) {
-                    self.expire(&name);
-                }
-                // The first holder can crash before it learns of its grant.
-                self.owner.take_if(|_| self.lock.is_none());
-                self.keys.contains(&name).then(|| {
-                    self.free(Some(record.at));
-                    Change::Expired
-                })
-            }
-            LockChange::Shared => None,
-        }
-    }
-
-    /// A server that starts notes each key that it loads from its files.
-    pub fn on_start(&mut self, server: NodeId, at: SimTime) {
-        self.loads_until = at + LOADING;
-        self.requested.values_mut().for_each(|it| _ = it.taken_on.remove(&server));
-    }
-
     fn held_key(&self, lock: &Name) -> Option<HeldKey> {
         let Key { home, taken_on, .. } =
             self.requested.get(lock).filter(|_| self.now >= self.loads_until)?;
@@ -764,26 +487,6 @@ impl LockTracker {
             is_at_home: taken_on.contains_key(home.as_ref()?),
             is_at_new_master: self.promoted.map(|it| taken_on.contains_key(&it)),
         })
-    }
-
-    fn expire(&mut self, key: &Name) {
-        for client in &mut self.copies {
-            self.unprotected +=
-                u32::from(client.hold.as_ref().is_some_and(|(lock, _)| lock == key));
-            if client.pending == Pending::Grant
-                && client.waits.as_ref().is_some_and(|(lock, _)| lock == key)
-            {
-                client.pending = Pending::Expiry;
-            }
-        }
-    }
-}
-
-/// Returns the text or the digest of a script that may ask for a lock.
-fn script(message: &Message, form: RequestForm) -> Option<&bytes::Bytes> {
-    match (message, form) {
-        (Message::Redis(words), RequestForm::Script(_)) => words.get(1),
-        _ => None,
     }
 }
 
