@@ -7,8 +7,9 @@ use std::os::unix::net::UnixStream;
 
 use miette::{IntoDiagnostic as _, Report};
 
+use super::arguments::Faults;
 use super::progress::{announce, spinner, with_reports};
-use super::{Arguments, Ending, Faults, TrialFormat, output, plans, replay};
+use super::{Arguments, Ending, TrialFormat, output, plans, replay};
 use crate::check::Assumed;
 use crate::judge::Level;
 use crate::trial::{self, Scope, Settings, Trial, Trials, Workers};
