@@ -21,6 +21,7 @@ use std::process::{Child, Command, ExitStatus};
 use std::rc::Rc;
 use std::time::Duration;
 
+use fencepost_world::Keepalive;
 use fencepost_world::history::Event;
 
 use self::direct::Direct;
@@ -37,6 +38,15 @@ const MOST_READS: usize = 16;
 pub type Launcher = Rc<dyn Fn(&Command) -> io::Result<Process>>;
 
 type Spawn<'s> = &'s dyn Fn(&mut Command) -> io::Result<Child>;
+
+/// The timers that a program has set on one of its connections.
+#[doc(hidden)]
+#[derive(Clone, Copy)]
+pub struct TcpTimers {
+    /// The port of the other end, as the program sees it.
+    pub peer: u16,
+    pub keepalive: Keepalive,
+}
 
 /// Controls a running program. Only virtual time needs the methods that have a default.
 #[doc(hidden)]
@@ -64,8 +74,7 @@ pub trait Control {
     fn take_synced_answers(&self) -> Vec<u16> {
         Vec::new()
     }
-    #[cfg(all(feature = "try", target_os = "linux"))]
-    fn take_tcp_timers(&self) -> Vec<fencepost_supervisor::TcpTimers> {
+    fn take_tcp_timers(&self) -> Vec<TcpTimers> {
         Vec::new()
     }
     fn step_clock(&self, _nanoseconds: i64) {}

@@ -6,7 +6,7 @@ use std::os::unix::process::ExitStatusExt as _;
 use std::process::{Command, ExitStatus};
 use std::time::Duration;
 
-use fencepost_serve::processes::{Control, Launcher, Process};
+use fencepost_serve::processes::{Control, Launcher, Process, TcpTimers};
 use fencepost_try_logic::log::{CopyReport, LAST_LINES, OutputLine};
 use fencepost_world::SimTime;
 use fencepost_world::history::Event;
@@ -83,7 +83,7 @@ impl CopyProcess {
             .for_each(|it| it.terminate(self.is_script));
     }
 
-    pub fn take_tcp_timers(&self) -> Vec<fencepost_supervisor::TcpTimers> {
+    pub fn take_tcp_timers(&self) -> Vec<TcpTimers> {
         self.process
             .iter()
             .filter_map(Process::control)

@@ -5,21 +5,16 @@ use std::collections::BTreeMap;
 use std::io::{ErrorKind, Read as _, Write as _};
 use std::net::TcpStream;
 use std::rc::Rc;
-use std::time::Duration;
 
 use bytes::Bytes;
 use fencepost_models::machine::{ConnectionId, Context, Input, Machine, NodeId};
-use fencepost_serve::processes::Control;
-use fencepost_supervisor::TcpTimers;
+use fencepost_serve::processes::{Control, TcpTimers};
 use fencepost_world::live::Live;
 use fencepost_world::{Keepalive, World};
 
 use super::supervised::Supervised;
 use crate::servers::definition::Definition;
 use crate::servers::wire::Chunk;
-
-/// No run lasts this long.
-const NEVER: Duration = Duration::from_secs(365 * 24 * 3600);
 
 type Inbox = Rc<RefCell<Vec<(ConnectionId, Item)>>>;
 
@@ -70,7 +65,7 @@ impl Relay {
     }
 
     pub fn set_client_timers(&mut self, client: NodeId, timers: TcpTimers, world: &mut Live<'_>) {
-        let times = keepalive(timers);
+        let times = timers.keepalive;
         if self.client_timers.insert(client, times) != Some(times) {
             for (id, _) in self.connections.iter().filter(|it| it.1.client == client) {
                 world.set_keepalive(*id, client, times);
@@ -82,7 +77,7 @@ impl Relay {
     pub fn read(&mut self, process: &dyn Control, world: &mut Live<'_>) -> bool {
         for timers in process.take_tcp_timers() {
             if let Some((id, _)) = self.connections.iter().find(|it| it.1.port == timers.peer) {
-                world.set_keepalive(*id, self.node, keepalive(timers));
+                world.set_keepalive(*id, self.node, timers.keepalive);
             }
         }
         let (mut acted, synced) = (false, process.take_synced_answers());
@@ -163,15 +158,6 @@ impl Relay {
         });
         acted
     }
-}
-
-fn keepalive(timers: TcpTimers) -> Keepalive {
-    let mut times = Keepalive::default();
-    times.idle = if timers.keeps_alive { timers.idle.unwrap_or(times.idle) } else { NEVER };
-    times.interval = timers.interval.unwrap_or(times.interval);
-    times.count = timers.count.unwrap_or(times.count);
-    times.user_timeout = timers.user_timeout;
-    times
 }
 
 struct Node(Inbox);

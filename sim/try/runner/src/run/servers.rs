@@ -12,8 +12,8 @@ use std::os::unix::net::UnixStream;
 use std::time::Duration;
 
 use fencepost_models::machine::NodeId;
-use fencepost_serve::processes::Control;
 use fencepost_serve::processes::reaper::Reaper;
+use fencepost_serve::processes::{Control, TcpTimers};
 use fencepost_try_logic::time::Time;
 use fencepost_world::World;
 use fencepost_world::history::{Event, Record};
@@ -345,12 +345,7 @@ impl<'s> Servers<'s> {
     }
 
     /// Gives the connections of a copy to one port the timers that it has last set on any of them.
-    pub fn set_client_timers(
-        &mut self,
-        copy: NodeId,
-        timers: fencepost_supervisor::TcpTimers,
-        world: &mut Live<'_>,
-    ) {
+    pub fn set_client_timers(&mut self, copy: NodeId, timers: TcpTimers, world: &mut Live<'_>) {
         let own = self.all.iter_mut().filter(|it| it.definition.port == timers.peer);
         own.filter_map(|it| it.relay.as_mut())
             .for_each(|it| it.set_client_timers(copy, timers, world));

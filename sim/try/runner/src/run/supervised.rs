@@ -12,10 +12,10 @@ use std::rc::Rc;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use fencepost_serve::processes::{Control, Launcher, Process};
-use fencepost_supervisor::{Error, ProgramId, Supervisor, TcpTimers};
+use fencepost_serve::processes::{Control, Launcher, Process, TcpTimers};
+use fencepost_supervisor::{Error, ProgramId, Supervisor};
 use fencepost_try_logic::time::{TICK, rounded_up};
-use fencepost_world::SimTime;
+use fencepost_world::{Keepalive, SimTime};
 
 use super::outside::{self, option_for};
 use crate::error::TrialError;
@@ -28,6 +28,9 @@ use crate::stop::is_stopped;
 
 /// The length of a [`TICK`] during a [burst](super::bursts), as on one machine.
 const QUICK_TICK: Duration = Duration::from_micros(50);
+
+/// No run lasts this long.
+const NEVER: Duration = Duration::from_secs(365 * 24 * 3600);
 
 /// A report names so many ports that have refused a connection.
 const MOST_REFUSALS: usize = 5;
@@ -250,7 +253,8 @@ impl Control for Program {
     }
 
     fn take_tcp_timers(&self) -> Vec<TcpTimers> {
-        self.shared.borrow_mut().supervisor.take_tcp_timers(self.id)
+        let all = self.shared.borrow_mut().supervisor.take_tcp_timers(self.id);
+        all.into_iter().map(|set| TcpTimers { peer: set.peer, keepalive: keepalive(set) }).collect()
     }
 
     fn step_clock(&self, nanoseconds: i64) {
@@ -268,4 +272,13 @@ impl Control for Program {
     fn computed(&self) -> Option<Duration> {
         Some(self.shared.borrow().supervisor.computed(self.id))
     }
+}
+
+fn keepalive(timers: fencepost_supervisor::TcpTimers) -> Keepalive {
+    let mut times = Keepalive::default();
+    times.idle = if timers.keeps_alive { timers.idle.unwrap_or(times.idle) } else { NEVER };
+    times.interval = timers.interval.unwrap_or(times.interval);
+    times.count = timers.count.unwrap_or(times.count);
+    times.user_timeout = timers.user_timeout;
+    times
 }
