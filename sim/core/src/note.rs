@@ -667,12 +667,4 @@ impl Note {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_notes_kind_is_listed() {
-        assert!(NOTE_KINDS.contains(&Note::SoldOut { thread: 0 }.kind()));
-        assert!(NOTE_KINDS.contains(&Note::Remark { text: String::new() }.kind()));
-    }
-}
+mod tests;

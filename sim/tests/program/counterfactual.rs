@@ -43,7 +43,7 @@ fn an_object_says_what_was_set_where_the_runs_part_and_how_each_ends() {
 }
 
 #[test]
-fn what_the_issue_asks_for_can_be_set() {
+fn a_setting_of_the_lock_the_servers_or_the_recipe_removes_a_violation() {
     let gone = |file: &str, settings: &[&str]| {
         let set = settings.iter().flat_map(|setting| ["--set", setting]);
         let arguments: Vec<&str> = set.chain(["--format", "json"]).collect();
