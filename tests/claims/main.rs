@@ -19,6 +19,7 @@ mod guide_search;
 mod healed;
 mod jobs;
 mod laws;
+mod layout;
 mod lease_check;
 mod lessons;
 mod libraries;
