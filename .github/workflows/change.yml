@@ -1,4 +1,4 @@
-# Runs the lints, the second tier, the madsim tests and the README's commands for each change.
+# Runs what `.ci/run` always runs, each of its turns, and the README's commands, side by side for each change.
 name: change
 
 on:
@@ -16,8 +16,6 @@ concurrency:
 jobs:
   check:
     uses: ./.github/workflows/parts.yml
-    with:
-      parts: '["lints", "scripts", "dependencies", "long", "ignored", "madsim-tests", "oldest-rust"]'
 
   readme:
     uses: ./.github/workflows/readme.yml

@@ -1,15 +1,11 @@
-# Runs parts of .ci/run, each in a job of its own. The other workflows call this one.
+# Runs each turn of .ci/table in a job of its own. The other workflows call this one.
 name: parts
 
 on:
   workflow_call:
     inputs:
-      parts:
-        description: The names of the parts, as a JSON array
-        type: string
-        required: true
       all:
-        description: Runs every test of a part
+        description: Runs every test, with a job for each part
         type: boolean
         default: false
       sample:
@@ -21,12 +17,28 @@ permissions:
   contents: read
 
 jobs:
+  list:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    outputs:
+      parts: ${{ steps.list.outputs.parts }}
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - id: list
+        shell: bash
+        run: |
+          parts=$(.ci/run --list ${{ !inputs.all && 'turns' || '' }} | jq --raw-input --null-input --compact-output '[inputs]')
+          echo "parts=$parts" >> "$GITHUB_OUTPUT"
+
   part:
+    needs: list
     name: ${{ matrix.part }}
     strategy:
       fail-fast: false
       matrix:
-        part: ${{ fromJSON(inputs.parts) }}
+        part: ${{ fromJSON(needs.list.outputs.parts) }}
     runs-on: ubuntu-24.04
     timeout-minutes: 350
     container:
@@ -57,6 +69,15 @@ jobs:
           generate-run-shell: false
       - name: Trust the checkout, which belongs to the runner's user
         run: git config --system --add safe.directory '*'
+      # It keeps the builds of other projects' crates. The weekly run and a release build everything anew.
+      - uses: Swatinem/rust-cache@v2
+        if: ${{ !inputs.all }}
+        with:
+          key: ${{ matrix.part }}
+          cache-directories: |
+            ~/.cache/pip
+            ~/.m2/repository
+            ~/go/pkg/mod
       - run: .ci/run ${{ inputs.all && '--all' || '' }} "$PART"
         env:
           PART: ${{ matrix.part }}

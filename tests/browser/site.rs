@@ -1,4 +1,4 @@
-//! The static site, in a sub-folder of a plain file server. `.ci/site` builds it into `target/site` and runs these tests.
+//! The static site, in a sub-folder of a plain file server. `.ci/run site` builds it into `target/site` and runs these tests.
 
 mod check;
 mod same;

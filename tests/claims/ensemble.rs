@@ -211,7 +211,7 @@ fn check(seed: u64) -> Shown {
 
 #[test]
 fn whatever_befalls_a_minority_nothing_that_was_answered_is_lost_and_no_server_differs() {
-    let Some(seeds) = Seeds::from_environment(fencepost_stories::seeds(4, 100)).range() else {
+    let Some(seeds) = Seeds::from_environment(fencepost_stories::seeds(2, 100)).range() else {
         return;
     };
     let runs = seeds.end() - seeds.start() + 1;

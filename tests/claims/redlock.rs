@@ -11,7 +11,7 @@ use fencepost_models::locks::redlock::{AskNodes, RedlockSettings, Tokens, WaitFo
 use fencepost_models::redis::server::{AppendFsync, Persistence, RedisSettings};
 use fencepost_models::shop::Fencing;
 use fencepost_models::shop::buyer::LeaseCheck;
-use fencepost_stories::{ByTier as _, seeds_from};
+use fencepost_stories::{ByTier as _, seeds, seeds_from};
 
 /// What RedLock is made for: processes and hosts that fail, and networks. Clocks are good, and nobody
 /// stops.
@@ -130,8 +130,8 @@ fn a_random_value_as_a_token_goes_back_without_any_fault() {
         redlock(s).token = Tokens::ValueAsToken;
         s.shop.fencing = Fencing::ReadsAndWrites;
     };
-    synced(5).but(values).sweep(0..20).must_find(TokenRegression);
-    synced(5).sweep_by_tier(20).must_hold("no token goes back", |outcome| {
+    synced(5).but(values).sweep(seeds(1, 20)).must_find(TokenRegression);
+    synced(5).sweep_once_or(20).must_hold("no token goes back", |outcome| {
         outcome.verdict.first(TokenRegression).map_or(Ok(()), |it| Err(it.detail.clone()))
     });
 }

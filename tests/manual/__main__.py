@@ -2,10 +2,9 @@
 
 links     Each link, anchor and path of a page exists, also those in the code and on the site.
 names     Each command in a sentence has only options that exist, and each scenario in a table exists.
-quotes    Python code is that of its example.
+quotes    Python code, and the tests of unchanged Rust code, are those of their examples.
 commands  Each `fencepost` command in a `sh` or `console` block ends with exit code 0, or as its comment says
           (`# exit code 1`). It prints the lines that follow it, in their order. `…` stands for any text.
-          `.ci/try-programs` runs those that the workflow in docs/ci.md has too.
 figures   A number in a sentence or a table is that of an output or a source file, if a comment of its page names it.
           figures.py has the form. The levels and the counts of libraries agree with the lock report.
 readme    Each cell of the README's table is the result of its run.

@@ -30,16 +30,12 @@ def first_missing(quoted, output):
 
 
 def problems(fencepost, prefix):
-    # tests/real/try_examples.py runs these, and expects exit code 0.
-    of_workflow = re.findall(r"- run: (fencepost .*)", read("docs/ci.md"))
     ran = set()
     for page in (page for page in manual() if page.startswith(prefix)):
         # The commands of a page share a folder: later ones read what earlier ones have written.
         with tempfile.TemporaryDirectory() as folder:
             shutil.copytree(CHECKOUT / "examples/try", folder, dirs_exist_ok=True)
             for command, code, quoted in commands(page):
-                if command in of_workflow and code == 0 and not quoted:
-                    continue
                 done = fencepost.run(command, folder)
                 ran.add(command)
                 if done.returncode != code:

@@ -3,6 +3,7 @@
     python3 tests/real/four_systems.py FENCEPOST                                all rows
     python3 tests/real/four_systems.py FENCEPOST --only 'sentinel store' --show those with these words, and their reports
     python3 tests/real/four_systems.py FENCEPOST --sample TEXT                  some rows, which the text chooses
+    python3 tests/real/four_systems.py FENCEPOST --core                         a broken and a correct shop on each system
 
 A job may be 1 s slower than usual. The exit code is 0 if each row has its result.
 """
@@ -45,6 +46,11 @@ ROWS = {
     "serve zookeeper store partition": REFUSED,
     "serve zookeeper lock pause": REFUSED,
 }
+CORE = [
+    f"serve {system} {token} {fault}"
+    for system, fault in [("redis", "restart"), ("sentinel", "failover"), ("independent", "restart"), ("zookeeper", "partition")]
+    for token in ["none", "store"]
+]
 
 
 def passes(fencepost: str, row: str, shows: bool) -> bool:
@@ -69,9 +75,10 @@ def main() -> int:
     parser.add_argument("fencepost", type=os.path.abspath)
     parser.add_argument("--only", default="", metavar="WORDS")
     parser.add_argument("--sample", metavar="TEXT")
+    parser.add_argument("--core", action="store_true")
     parser.add_argument("--show", action="store_true")
     options = parser.parse_args()
-    rows = [it for it in ROWS if options.only in it]
+    rows = [it for it in (CORE if options.core else ROWS) if options.only in it]
     if options.sample is not None:
         rows = drawn(options.sample, rows, SAMPLE)
     results = [passes(options.fencepost, it, options.show) for it in rows]

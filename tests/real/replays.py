@@ -1,4 +1,4 @@
-"""Runs one seed of a program in each runtime many times in virtual time. `.ci/try-programs` installs what the programs need.
+"""Runs one seed of a program in each runtime many times in virtual time. `.ci/with-programs` installs what the programs need.
 
     python3 tests/real/replays.py --times 20 --at-once 6 --user nobody
 

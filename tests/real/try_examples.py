@@ -1,8 +1,8 @@
-"""Broken and cured programs under `fencepost try`, and the commands of docs/ci.md. `.ci/try-programs` installs what they need.
+"""Broken and cured programs under `fencepost try`, and the commands of docs/ci.md. `.ci/with-programs` installs what they need.
 
     python3 tests/real/try_examples.py --times 10      each program ten times, several at once
     python3 tests/real/try_examples.py --only curator  those with that in their name alone
-    python3 tests/real/try_examples.py --sample TEXT   the workflow and some others, which the text chooses
+    python3 tests/real/try_examples.py --sample TEXT   some programs, which the text chooses
 
 Everything is on 127.0.0.1. The exit code is 0 if every run gave the expected level, in virtual and in real time.
 """
@@ -169,7 +169,7 @@ def main():
     cases = [case for case in cases if case[0] == "real" or not case[1].startswith("single try")]
     if options.sample is not None:
         chosen = drawn(options.sample, [case[:2] for case in cases], SAMPLE)
-        cases = [case for case in cases if case[:2] in chosen or case[1].startswith("docs/")]
+        cases = [case for case in cases if case[:2] in chosen]
     with ThreadPoolExecutor(options.at_once) as pool:
         results = list(pool.map(passes, cases * options.times))
     print(f"{results.count(True)} passed, {results.count(False)} failed")

@@ -56,7 +56,7 @@ fn a_command_that_the_default_release_lacks_brings_a_later_release() {
         ("'SET', 'a', 0, 'IFEQ', lock.me, 'PX', 1", "redis-8.4"),
         ("'EVAL', 'redis.call(\"delifeq\", KEYS[1], ARGV[1])', 1, 'a', lock.me", "valkey-9"),
     ] {
-        let report = code("--faults none --stock 3", &ending_with(command));
+        let report = code("--faults none --stock 2", &ending_with(command));
         assert_eq!(report["level"], "holds", "{report:#}");
         assert!(
             report["warnings"].to_string().contains(&format!("--release {release}")),
@@ -162,7 +162,7 @@ fn without_the_two_lines_only_the_data_is_judged() {
     assert_eq!(report["level"], "loses-data", "{report:#}");
     assert!(!report["violations"].to_string().contains("two-holders"), "{report:#}");
     assert!(report["unjudged"].to_string().contains("two-holders"), "{report:#}");
-    assert_eq!(code("--faults none", lines)["level"], "holds");
+    assert_eq!(code("--faults none --stock 3", lines)["level"], "holds");
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! A real Redis in place of the simulated one. `.ci/ignored` runs these tests.
+//! A real Redis in place of the simulated one. `.ci/run ignored` runs these tests.
 
 use super::*;
 

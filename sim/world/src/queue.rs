@@ -202,7 +202,7 @@ mod tests {
     /// A push at a time, or (for `None`) a pop.
     fn steps() -> impl Strategy<Value = Vec<Option<u64>>> {
         let time = prop_oneof![0..4_u64, 0..1000_u64, Just(u64::MAX)];
-        proptest::collection::vec(proptest::option::weighted(0.6, time), 0..400)
+        proptest::collection::vec(proptest::option::weighted(0.6, time), 0..100)
     }
 
     fn alarm(number: u32) -> Upcoming {

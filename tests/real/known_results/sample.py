@@ -1,4 +1,4 @@
-"""Draws known results for a plain `.ci/run`, and runs them within a budget."""
+"""Draws known results for `.ci/run known-results`, and runs them within a budget."""
 
 import multiprocessing
 import os

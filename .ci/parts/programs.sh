@@ -1,0 +1,110 @@
+# shellcheck shell=bash
+# The parts that run real programs, with `fencepost try` or against `fencepost serve`.
+
+fencepost=$PWD/target/long/fencepost
+
+part-try-core() {
+    local python
+    optimised
+    python=$(.ci/venv core redis kazoo pottery 'psycopg2-binary==2.9.*')/bin/python
+    run "$python" tests/real/four_systems.py "$fencepost" --core
+}
+
+part-try-programs() {
+    local always=(example pool mariadb outside own-servers batch logins-postgres leftovers rolled-back secret-columns)
+    # Most of these take less than a minute.
+    local others=(logins-mysql etcd consul mysql replays-etcd environment one-date worker-advisory mariadb-patient host-lost statement-fails
+        statement-unsynced statement-last-piece replays-postgres oscar logins-mariadb logins-careless orm configuration)
+    local suites=(cures compiled-cures pairs) seeds=10 replays=3 databases=() some=() status=0
+    if [ -z "$ALL" ]; then
+        mapfile -t databases < <(printf '%s\n' "${others[@]}" | sample 3)
+        mapfile -t suites < <(printf '%s\n' "${suites[@]}" | sample 1)
+        seeds=1 replays=2 some=(--sample "$FENCEPOST_SAMPLE") databases+=("${always[@]}")
+    fi
+    real try_examples.py --fencepost "$fencepost" "${some[@]}"
+    real four_systems.py "$fencepost" "${some[@]}"
+    real replays.py --fencepost "$fencepost" --times "$replays"
+    real random_programs "$fencepost" --reports
+    real random_programs "$fencepost" correct
+    real random_programs "$fencepost" hard "${some[@]}"
+    real random_programs "$fencepost" wide
+    for suite in "${suites[@]}"; do
+        case $suite in
+            cures) real cures "$fencepost" ;;
+            compiled-cures) real compiled_cures "$fencepost" ${ALL:+--run} ;;
+            pairs) real pairs.py --seeds "$seeds" ;;
+        esac
+    done &
+    real databases "${databases[@]}" || status=$?
+    wait $!
+    return "$status"
+}
+
+part-known-results() {
+    real record --check
+    real known_results --check
+    real known_results --sample "$FENCEPOST_SAMPLE"
+}
+
+# All known results take about 8 hours of CPU time.
+for share in {1..8}; do
+    eval "part-known-results-$share() { real known_results --part $share/8; }"
+done
+
+part-random-programs() {
+    real random_programs "$fencepost" march 200 --fixes
+    real random_programs "$fencepost" march 140 --kinds outages services --hunts
+}
+
+part-cures() { real compiled_cures "$fencepost" --try; }
+
+# Tests `fencepost-test` from a package outside of the workspace.
+part-unchanged-code() (
+    optimised
+    PATH=$PATH:$(.ci/toolchain nextest cargo-nextest)/bin
+    export FENCEPOST=$fencepost CARGO_TARGET_DIR=$PWD/target/tokio-shop INSTA_UPDATE=no
+    cd examples/tokio-shop || exit
+    run cargo fmt --check
+    run cargo clippy --locked --all-targets -- -D warnings
+    # The first command searches, and the second one finds its plan. Both have to give the same snapshot.
+    rm -rf tests/fencepost-plans
+    run cargo test --locked
+    plans=$(ls tests/fencepost-plans/shop.*)
+    run cargo nextest run --locked a_release_before zookeeper
+    test "$(ls tests/fencepost-plans/shop.*)" = "$plans"
+)
+
+# Runs real client libraries against `fencepost serve` and real servers, and compares them with their models.
+part-clients() {
+    local python
+    optimised
+    python=(run .ci/with-programs "$(.ci/venv clients --requirement tests/real/requirements.txt)/bin/python")
+    "${python[@]}" tests/real/clients.py --fencepost "$fencepost" --beside-real
+    "${python[@]}" tests/real/anomalies.py --fencepost "$fencepost"
+    for library in node-redlock redis-py; do "${python[@]}" tests/real/libraries.py "$library"; done
+    for experiment in proxy cut stale; do "${python[@]}" tests/real/curator_orphan.py "$experiment"; done
+}
+
+# Runs Redis's own tests and kazoo's against `fencepost serve`.
+part-suites() {
+    local python apt folder=$PWD/target/suites
+    optimised
+    mkdir -p "$folder/lists/partial"
+    # kazoo's tests import these.
+    python=$(.ci/venv suites kazoo pytest pytest-timeout objgraph pyopenssl pyjks)/bin/python
+    if [ ! -d "$folder/kazoo-2.11.0" ]; then
+        "$python" -m pip download --quiet --disable-pip-version-check --no-deps --no-binary kazoo --dest "$folder" kazoo==2.11.0
+        tar -xzf "$folder/kazoo-2.11.0.tar.gz" -C "$folder"
+    fi
+    # Debian 12 has the source of the model's release. With lists of its own, apt leaves those of the system as they are.
+    if [ ! -d "$folder/redis-7.0.15" ]; then
+        # shellcheck disable=SC2016 # apt fills in these fields.
+        apt-get indextargets --no-release-info --format 'deb-src $(REPO_URI) $(RELEASE) main' 'Release: bookworm' | sort -u > "$folder/sources.list"
+        apt=(apt-get -qq -o Dir::Etc::SourceList="$folder/sources.list" -o Dir::Etc::SourceParts=- -o Dir::State::Lists="$folder/lists" -o Dir::Cache="$folder")
+        "${apt[@]}" update
+        (cd "$folder" && "${apt[@]}" source --download-only redis && tar -xzf redis_7.0.15.orig.tar.gz)
+    fi
+    for source in redis-7.0.15 kazoo-2.11.0; do
+        run "$python" tests/real/suites.py "${source%-*}" --checkout "$folder/$source" --fencepost "$fencepost"
+    done
+}

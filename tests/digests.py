@@ -1,0 +1,39 @@
+"""The same seed gives the same run: twice in one process, and in two builds. A hunt has one digest over all its runs.
+
+    python3 tests/digests.py OPTIMISED_FENCEPOST FENCEPOST_WITH_MADSIM
+"""
+
+import json
+import subprocess
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+SEEDS = Path(__file__).resolve().parents[1] / "seeds"
+BUILDS = plain, _ = sys.argv[1:]
+
+
+def digest(*command):
+    done = subprocess.run([*command, "--format", "json"], stdout=subprocess.PIPE, text=True, check=False)
+    # Exit code 1 is a violation, which does not matter here.
+    if done.returncode not in (0, 1):
+        sys.exit(f"{done.args}: exit code {done.returncode}")
+    return json.loads(done.stdout)["digest"]
+
+
+def is_the_same(scenario):
+    is_hunt = scenario.is_relative_to(SEEDS / "hunts")
+    if not is_hunt:
+        digest(plain, "run", scenario, "--check-determinism")
+    seeds = "0..100" if is_hunt else "0..3"
+    one, other = (digest(build, "hunt", scenario, "--seeds", seeds) for build in BUILDS)
+    if one != other:
+        print(f"{scenario}, seeds {seeds}: {one} without madsim, {other} with it")
+    return bool(one) and one == other
+
+
+scenarios = sorted(it for it in SEEDS.glob("*/**/*.toml") if not it.is_relative_to(SEEDS / "tasks"))
+with ThreadPoolExecutor(2) as pool:
+    results = list(pool.map(is_the_same, scenarios))
+print(f"digests: {results.count(True)} passed, {results.count(False)} failed")
+sys.exit(not (results and all(results)))
