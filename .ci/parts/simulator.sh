@@ -54,6 +54,7 @@ part-live() (
     status=0
     "${beside[@]}" --skip transcripts::releases:: --skip against_zookeeper:: || status=$?
     wait $!
+    run "$(.ci/venv live redis)/bin/python" tests/real/flash_sales.py
     exit "$status"
 )
 
@@ -85,7 +86,7 @@ part-manual() {
 
 part-tables() {
     optimised
-    run .ci/manual fixes report table defences tokens "${ALL:---sample=$FENCEPOST_SAMPLE}"
+    run .ci/manual fixes report table defences shops tokens "${ALL:---sample=$FENCEPOST_SAMPLE}"
 }
 
 part-second-opinion() {

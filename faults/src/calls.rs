@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use crate::plan::{
     Action, BEFORE_REPLICATION, Fault, Groups, HOLDER, MASTER, REQUESTER, REST, Start, Trigger,
+    UNREPLICATED_DEDUCTION,
 };
 
 /// Source: systemd, the default of `RestartSec`.
@@ -39,6 +40,9 @@ pub enum When {
     /// A Redis has set a key, and its reply is on the way. This is the moment between `SETNX` and `EXPIRE`.
     /// [`Who::Holder`] is the client that has sent the command.
     KeySet,
+    /// The master has deducted an item from a stock in Redis and replied, and no replica has that write. Nothing from
+    /// that master reaches its replicas until the fault ends. A run without replicas or without such a stock is an error.
+    UnreplicatedDeduction,
 }
 
 impl Who<'_> {
@@ -61,6 +65,7 @@ impl When {
             Self::StockSeen => "stock-seen",
             Self::BeforeReplication => BEFORE_REPLICATION,
             Self::KeySet => "key-set",
+            Self::UnreplicatedDeduction => UNREPLICATED_DEDUCTION,
         };
         Start::When(Trigger { event: event.to_owned(), after, ..Trigger::default() })
     }

@@ -38,5 +38,5 @@ pub use crate::kind::FaultKind;
 pub use crate::limits::FaultLimits;
 pub use crate::plan::{Action, Fault, Groups, HOLDER, MASTER, Plan, REQUESTER, Start, Trigger};
 #[doc(hidden)]
-pub use crate::plan::{BEFORE_REPLICATION, REST};
+pub use crate::plan::{BEFORE_REPLICATION, REPLICATION_EVENTS, REST, UNREPLICATED_DEDUCTION};
 pub use crate::stage::{FaultTargets, Stage};

@@ -27,6 +27,14 @@ pub const REST: &str = "rest";
 #[doc(hidden)]
 pub const BEFORE_REPLICATION: &str = "before-replication";
 
+/// The same event for a deduction from a stock in Redis, in the place of a grant.
+#[doc(hidden)]
+pub const UNREPLICATED_DEDUCTION: &str = "unreplicated-deduction";
+
+/// The events for which the world holds back the replication.
+#[doc(hidden)]
+pub const REPLICATION_EVENTS: [&str; 2] = [BEFORE_REPLICATION, UNREPLICATED_DEDUCTION];
+
 /// The faults of one run, in the order of the scenario file.
 pub type Plan = Vec<Fault>;
 

@@ -131,7 +131,7 @@ pub mod prelude {
         judge::ViolationKind,
         own::{self, Node, OwnLock, ReleaseOutcome},
         report,
-        scenario::{Backend, FaultKind, Fencing, Recipe, Scenario, TokenFrom},
+        scenario::{Backend, FaultKind, Fencing, Recipe, Scenario, StockPlace, TokenFrom},
     };
 }
 

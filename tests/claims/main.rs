@@ -35,6 +35,7 @@ mod postgresql;
 mod read_write;
 mod recipes;
 mod redis_releases;
+mod redis_stock;
 mod redisson;
 mod redlock;
 mod replicas;

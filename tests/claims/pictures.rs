@@ -55,9 +55,11 @@ fn each_picture_of_the_corpus_is_short_and_agrees_with_the_judge() {
         assert!(steps.is_sorted_by_key(|it| it["at"].as_u64().unwrap()), "{name}");
         let is_red = steps.iter().any(|it| it["tone"] == "bad");
         let last = steps.last().unwrap();
+        let books = outcome.verdict.books;
+        let refused = books.fenced_off + books.redis.map_or(0, |it| it.turned_away);
         match Level::of(kinds.clone()) {
             Level::Holds => assert!(!is_red, "{name}: {steps:?}"),
-            Level::Overlaps if outcome.verdict.books.fenced_off > 0 => {
+            Level::Overlaps if refused > 0 => {
                 assert_eq!(last["tone"], "good", "{name}")
             }
             _ if kinds.contains(&ViolationKind::Oversell) => {

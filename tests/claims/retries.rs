@@ -69,9 +69,10 @@ fn with_an_order_id_it_is_sold_once() {
 }
 
 #[test]
-fn a_conditional_update_sells_a_piece_twice_to_one_buyer_and_its_books_balance() {
+fn a_retried_conditional_update_takes_two_pieces_although_its_books_balance() {
     let conditional = || retried().but(|s| s.lock = Recipe::ConditionalUpdate);
-    conditional().sweep(0..200).must_never(Oversell);
+    conditional().sweep(0..200).must_find(Oversell);
+    conditional().but(|s| s.shop.order_id = true).sweep(0..200).must_never(Oversell);
     let books = |scenario: Scenario| scenario.run(1).expect("runs").verdict.books;
     let charged_twice = books(conditional());
     assert_eq!((charged_twice.surplus(), charged_twice.doubled), (0, 1));

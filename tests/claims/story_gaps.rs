@@ -196,7 +196,9 @@ impl Story<'_> {
         let kinds = self.outcome.verdict.kinds();
         let worst = kinds.iter().filter(|it| Level::of([**it]) == Level::of(kinds.clone()));
         let mut words = Vec::from_iter(worst.flat_map(|kind| match kind {
-            Oversell => vec!["takes the order of", kind.row().clause],
+            Oversell => {
+                vec!["takes the order of", "its order too", "a second piece", kind.row().clause]
+            }
             ViolationKind::TwoHolders => vec!["still believe", kind.row().clause],
             _ => vec![kind.row().clause],
         }));

@@ -14,9 +14,10 @@ fixes     The printed fix loses no data, completes orders and needs each of its 
 report    The lock report equals that of `fencepost check --all`, in two rows that --sample chooses. One of them is in the next table.
 table     The levels of one library with tokens, in docs/reference/figures.md, equal those of new checks.
 defences  The table of the defences equals new runs. Only its page has the SQL that `check` prints.
+shops     The table of the flash sales equals new runs, and the results of real servers.
 tokens    The tables of the store's token and of the version column equal new hunts and searches. Only --all and --row run them.
 
-The last four parts write their tables with --write. --row names single rows, and --all takes all. Other tests compare:
+The last five parts write their tables with --write. --row names single rows, and --all takes all. Other tests compare:
 
 .ci/rust-guide                the Rust code of the README and docs/rust.md, and its traces
 cargo test                    scenario-keys.md, the models' results in models/redis/FIDELITY.md, and the answers to the lab's tasks
@@ -40,6 +41,7 @@ import links
 import quotes
 import readme
 import report
+import shops
 import size
 import table
 import tokens
@@ -59,8 +61,8 @@ def main():
     parser.add_argument("--sample", default="", metavar="TEXT", help="chooses the rows of the tables")
     parser.add_argument("--write", action="store_true", help="writes the rows of a table: all, or those of --row")
     options = parser.parse_args()
-    if (options.write or options.row) and options.parts not in (["report"], ["table"], ["defences"], ["tokens"]):
-        parser.error("--write and --row need one of the parts report, table, defences and tokens")
+    if (options.write or options.row) and options.parts not in (["report"], ["table"], ["defences"], ["shops"], ["tokens"]):
+        parser.error("--write and --row need one of the parts report, table, defences, shops and tokens")
     choice = Choice(options.row, options.all, options.part, options.sample, options.write)
     fencepost = Program(options.fencepost.resolve())
     parts = {
@@ -75,6 +77,7 @@ def main():
         "report": lambda: report.problems(fencepost, choice),
         "table": lambda: table.problems(fencepost, choice),
         "defences": lambda: defences.problems(fencepost, choice),
+        "shops": lambda: shops.problems(fencepost, choice),
         "tokens": lambda: tokens.problems(fencepost, choice),
     }
     if unknown := set(options.parts) - set(parts):

@@ -8,6 +8,7 @@ mod log;
 pub mod model;
 pub mod protocol;
 pub mod recipes;
+pub mod stock;
 mod timeline;
 
 use fencepost_core::network;

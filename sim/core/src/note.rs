@@ -219,11 +219,11 @@ pub enum Note {
         from: NodeId,
         order: u64,
     },
-    /// The store has changed the stock. The order is recorded in another store.
+    /// The store or Redis has changed the stock. The order is recorded in another store.
     StockWritten {
         /// The node that has sent the write.
         from: NodeId,
-        /// The order for which the stock was changed.
+        /// The order for which the stock was changed. It is 0 for a `SET` in Redis, which names no order.
         order: u64,
         before: u64,
         after: u64,
@@ -446,6 +446,18 @@ pub enum Note {
         /// The lock, or the number of orders that a server drops when it follows a new primary.
         detail: String,
     },
+    /// The stock on a Redis server has changed, or the server's role has.
+    StockHeld {
+        /// `None` if the server does not have the key.
+        stock: Option<u64>,
+        is_master: bool,
+    },
+    /// The store has no item left for an order that Redis had accepted.
+    TurnedAway {
+        /// The node that has sent the order.
+        from: NodeId,
+        order: u64,
+    },
 }
 
 /// Why an owner has lost its lock on a server.
@@ -565,7 +577,7 @@ const fn count(lists: &[&[&str]]) -> usize {
     count
 }
 
-/// All kinds of notes, under the names that triggers use. [`Note::kind`] returns one of these.
+/// The kinds of notes that a trigger can wait for, as [`Note::kind`] names them.
 pub const NOTE_KINDS: [&str; SHOP_KINDS.len() + OTHER_KINDS.len() + count(EVENTS)] = {
     let mut kinds = [""; SHOP_KINDS.len() + OTHER_KINDS.len() + count(EVENTS)];
     let (own, events) = kinds.split_at_mut(SHOP_KINDS.len() + OTHER_KINDS.len());
@@ -608,7 +620,7 @@ impl Note {
         }
     }
 
-    /// Returns the note's kind, one of [`NOTE_KINDS`].
+    /// Returns the note's kind. A trigger can wait for those in [`NOTE_KINDS`].
     pub const fn kind(&self) -> &'static str {
         match self {
             Self::Acquiring { .. } => "acquiring",
@@ -662,6 +674,8 @@ impl Note {
             Self::MemberSet { .. } => "member-set",
             Self::MemberRemoved { .. } => "member-removed",
             Self::SessionEnded { .. } => "session-ended",
+            Self::StockHeld { .. } => "stock-held",
+            Self::TurnedAway { .. } => "turned-away",
         }
     }
 }

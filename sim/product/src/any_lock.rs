@@ -23,11 +23,16 @@ pub fn on_heap<'a, F: Future + 'a>(make: impl FnOnce() -> F) -> AnyFuture<'a, F:
 }
 
 /// A lock of any recipe.
-pub struct AnyLock(Box<dyn DynLock>);
+pub struct AnyLock(Box<dyn DynLock>, Option<Database>);
 
 impl AnyLock {
     pub fn new(lock: impl Lock + 'static) -> Self {
-        Self(Box::new(lock))
+        Self(Box::new(lock), None)
+    }
+
+    /// Returns the lock with a connection to the stock that its recipe knows nothing of.
+    pub fn beside(self, stock: Option<Database>) -> Self {
+        Self(self.0, stock)
     }
 }
 
@@ -126,6 +131,6 @@ impl Lock for AnyLock {
     }
 
     fn database(&self) -> Option<Database> {
-        self.0.database()
+        self.1.clone().or_else(|| self.0.database())
     }
 }

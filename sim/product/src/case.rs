@@ -157,6 +157,8 @@ pub enum Then {
     LeaderKilled,
     /// The master's machine fails when the next client gets the lock.
     MasterDiesAtGrant,
+    /// The master's machine fails after a deduction from the stock that no replica has.
+    MasterDiesAtDeduction,
     /// The master's process is killed, and starts again at once.
     MasterRestarts,
     /// The client stops before its write, for as long as the first fault and the user's limit allow.
@@ -177,6 +179,8 @@ pub enum Need {
     Successor,
     /// The lock's servers keep the stock too.
     Stock,
+    /// The stock is a key on the lock's Redis.
+    StockInRedis,
     /// The store checks fencing tokens.
     Fencing,
     /// A setting that the user has not made.

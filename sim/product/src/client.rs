@@ -13,12 +13,12 @@ use fencepost_core::shop::conversion::buy_with_both;
 use fencepost_core::shop::job::run_on_schedule;
 use fencepost_core::shop::leader::{Term, lead_under};
 use fencepost_core::shop::reader::read_with;
-use fencepost_core::shop::{LockUse, SecondLock};
+use fencepost_core::shop::{Database, LockUse, SecondLock};
 
 use super::any_lock::{AnyFuture, AnyLock, on_heap};
 
 /// A node that runs buyers.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub struct Client {
     /// The place of the node among those that run buyers, from 0.
     pub place: u16,
@@ -34,17 +34,17 @@ pub struct Client {
     pub lock_use: LockUse,
     /// The address of the shop.
     pub shop: ShopAddress,
+    /// Connects a buyer to the stock, if Redis has it.
+    pub redis_stock: Option<ConnectStock>,
 }
+
+pub type ConnectStock = Rc<dyn Fn(&Host) -> Database>;
 
 /// Makes the lock of a buyer.
 type NewLock = Box<dyn Fn(&Host) -> AnyLock>;
 
 /// Makes both locks of a buyer's read-write lock.
 type NewReadWrite = Box<dyn Fn(&Host) -> ReadWrite<AnyLock>>;
-
-fn any<L: Lock + 'static>(lock: impl Fn(&Host) -> L + 'static) -> NewLock {
-    Box::new(move |host| AnyLock::new(lock(host)))
-}
 
 /// Returns the name of the second lock.
 pub fn second(name: &Name) -> Name {
@@ -62,6 +62,11 @@ pub enum Buyers {
 
 // The generic functions only hide the type of their lock, so that the compiler copies little for each recipe.
 impl Client {
+    fn any<L: Lock + 'static>(&self, lock: impl Fn(&Host) -> L + 'static) -> NewLock {
+        let stock = self.redis_stock.clone();
+        Box::new(move |host| AnyLock::new(lock(host)).beside(stock.as_ref().map(|it| it(host))))
+    }
+
     /// Returns the node with buyers that ask for the lock once and do not wait.
     #[must_use]
     pub fn asking_once(&self) -> Self {
@@ -76,7 +81,7 @@ impl Client {
         boot: Boot,
         lock: impl Fn(&Host) -> L + 'static,
     ) -> Process {
-        self.buys_under_any(boot, any(lock))
+        self.buys_under_any(boot, self.any(lock))
     }
 
     fn buys_under_any(&self, boot: Boot, lock: NewLock) -> Process {
@@ -111,7 +116,7 @@ impl Client {
         let lock = Rc::new(lock);
         let locks = settings.map(|it| {
             let lock = Rc::clone(&lock);
-            any(move |host| lock(host, &it))
+            self.any(move |host| lock(host, &it))
         });
         self.buys_under_any_two(boot, locks)
     }
@@ -141,7 +146,7 @@ impl Client {
         term: Term,
         lock: impl Fn(&Host) -> L + 'static,
     ) -> Process {
-        self.leads_under_any(boot, term, any(lock))
+        self.leads_under_any(boot, term, self.any(lock))
     }
 
     fn leads_under_any(&self, boot: Boot, term: Term, lock: NewLock) -> Process {

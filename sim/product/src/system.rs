@@ -7,7 +7,7 @@ use std::time::Duration;
 use fencepost_core::machine::{Boot, NodeId};
 use fencepost_core::note::Name;
 use fencepost_core::process::Process;
-use fencepost_core::shop::Orders;
+use fencepost_core::shop::{Orders, RedisStock};
 use fencepost_faults::toml::Keys;
 use fencepost_world::World;
 
@@ -146,6 +146,8 @@ pub struct Setup<'a> {
     pub release: Option<&'static str>,
     /// The pieces of the stock and the place of the orders, if the servers keep the stock too.
     pub stock: Option<(u64, Orders)>,
+    /// The stock, if it is a key on the lock's Redis.
+    pub redis_stock: Option<&'a RedisStock>,
     /// Keys of `[backend]` that the released settings have no field for.
     pub options: Option<&'a dyn Any>,
 }

@@ -134,7 +134,7 @@ fn close(outcome: &Outcome, lines: &mut Lines) {
         kinds if kinds.is_empty() && outcome.ends_blocked() => {
             fencepost_explore::hunt::Untested::Blocked.in_words().to_owned()
         }
-        kinds if kinds.is_empty() => "nothing was wrong".to_owned(),
+        kinds if kinds.is_empty() => fencepost_timeline::evidence::no_violation(outcome).to_owned(),
         kinds => format!("violated: {}", words::kinds(&kinds)),
     });
     lines.push(&books_line(outcome));

@@ -141,7 +141,7 @@ impl Spot<'_> {
             if let Event::Delivered(id) = record.event
                 && let message = history.message(id)
                 && Some(usize::from(message.from.0)) == client
-                && is_write(&message.message)
+                && is_write(history, &message.message)
             {
                 let store = history.name(message.to).to_owned();
                 let sent = time(history.sent_at(message));
@@ -207,7 +207,9 @@ impl Spot<'_> {
         // that they leave on time.
         for hold in earlier {
             let is_holders_write = |it: &&Envelope| {
-                it.from == hold.node && history.sent_at(it) > hold.from && is_write(&it.message)
+                it.from == hold.node
+                    && history.sent_at(it) > hold.from
+                    && is_write(history, &it.message)
             };
             let write = history
                 .messages()
@@ -245,6 +247,6 @@ fn session_expires_after(history: &History, from: Duration) -> bool {
     })
 }
 
-fn is_write(message: &Message) -> bool {
-    !matches!(ShopRequest::of(message), None | Some(ShopRequest::Read { .. }))
+fn is_write(history: &History, message: &Message) -> bool {
+    !matches!(history.shop_request(message), None | Some(ShopRequest::Read { .. }))
 }

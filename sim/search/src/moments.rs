@@ -17,7 +17,6 @@ use fencepost_core::lookup::Lookup;
 use fencepost_core::machine::NodeId;
 use fencepost_core::message::Sort;
 use fencepost_core::note::Note;
-use fencepost_core::shop::ShopRequest;
 use fencepost_world::history::{Event, History, MessageId, Record};
 use fencepost_world::{Role, SimTime};
 
@@ -255,7 +254,8 @@ impl Finder<'_> {
 
     fn client_sends(&mut self, record: &Record, id: MessageId) {
         let sent = self.history.message(id);
-        let is_of_store = self.is_store(sent.to) || ShopRequest::of(&sent.message).is_some();
+        let is_of_store =
+            self.is_store(sent.to) || self.history.shop_request(&sent.message).is_some();
         let is_server = matches!(self.history.role(sent.to), Some(Role::Server | Role::Replica));
         let is_chatter = sent.message.sort() == Sort::Chatter;
         if is_server && !is_of_store && !is_chatter {

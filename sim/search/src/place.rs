@@ -239,10 +239,15 @@ impl Scene<'_> {
             Then::MasterRestarts => {
                 faults.push(fault(at, Some(RESTART), Action::Crash { node: self.master.clone()? }));
             }
-            Then::MasterDiesAtGrant => {
+            Then::MasterDiesAtGrant | Then::MasterDiesAtDeduction => {
                 let earlier_grants = self.grants.iter().filter(|granted| **granted < at).count();
-                let event = "acquired".to_owned();
-                let nth = u32::try_from(earlier_grants).ok()? + 1;
+                let earlier_grants = u32::try_from(earlier_grants).ok()?;
+                // The deduction is that of the current holder.
+                let (event, nth) = match then {
+                    Then::MasterDiesAtGrant => ("acquired", earlier_grants + 1),
+                    _ => (fencepost_faults::UNREPLICATED_DEDUCTION, earlier_grants.max(1)),
+                };
+                let event = event.to_owned();
                 let start = Start::When(Trigger { node: None, event, nth, after: Duration::ZERO });
                 let action = Action::PowerLoss { node: self.master.clone()? };
                 faults.push(Fault { start: start.clone(), length: None, action });

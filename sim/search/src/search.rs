@@ -80,8 +80,11 @@ impl Limits {
             |row: &Row| row.needs.iter().all(|it| facts.has(*it) || matches!(it, Need::Untried(_)));
         let leaves_majority =
             |row: &Row| row.name != table::SERVER_DOWN.name || facts.servers.len() > 2;
+        let of_stock =
+            |row: &Row| Some(&table::UNREPLICATED_DEDUCTION).filter(|it| it.name == row.name);
         table::ROWS
             .iter()
+            .flat_map(|row| [row].into_iter().chain(of_stock(row)))
             .chain(facts.rows)
             .filter(|row| fits(row) && leaves_majority(row) && self.allow(row))
             .copied()

@@ -159,6 +159,25 @@ pub const SERVER_DOWN: Row = Row {
 const SERVER_SILENT: Row =
     Row { act: Act::PowerLoss, detail: "the first one is silent", ..SERVER_DOWN };
 
+/// Only a simulation knows where the stock is, so `try` lacks this row. It follows the row of the same name.
+pub const UNREPLICATED_DEDUCTION: Row = Row {
+    sizes: Sizes::Each(&[Length::millis(50)]),
+    then: &[Then::MasterDiesAtDeduction],
+    needs: &[Need::Replicas, Need::StockInRedis],
+    detail: "it dies after a deduction",
+    ..REPLICA_BEHIND
+};
+
+const REPLICA_BEHIND: Row = Row {
+    target: Target::Followers,
+    // Within and beyond the second for which clients wait for a replica.
+    sizes: Sizes::Each(&[Length::millis(50), Length::millis(2_000)]),
+    then: &[Then::MasterDiesAtGrant],
+    needs: &[Need::Replicas],
+    detail: "a lag of {size}",
+    ..of_master("master-dies-replica-behind", "a failover to a replica that lags", Act::Lag)
+};
+
 /// The rows in the order of an answer. A product's own rows follow.
 pub const ROWS: &[Row] = &[
     PAUSE,
@@ -185,15 +204,7 @@ pub const ROWS: &[Row] = &[
         ..of_master("planned-failover", "a planned failover", Act::Failover)
     },
     MASTER_DIES,
-    Row {
-        target: Target::Followers,
-        // Within and beyond the second for which clients wait for a replica.
-        sizes: Sizes::Each(&[Length::millis(50), Length::millis(2_000)]),
-        then: &[Then::MasterDiesAtGrant],
-        needs: &[Need::Replicas],
-        detail: "a lag of {size}",
-        ..of_master("master-dies-replica-behind", "a failover to a replica that lags", Act::Lag)
-    },
+    REPLICA_BEHIND,
     Row { detail: "the holder stays with the master", ..CUT_OFF },
     Row { act: Act::Cut, ..CUT_OFF },
     Row { act: Act::CutFromServers, detail: "all clients still reach it", ..CUT_OFF },

@@ -15,6 +15,7 @@ mod memory;
 mod merge;
 mod names;
 mod new;
+mod redis_stock;
 mod released;
 mod settings;
 mod shrink;

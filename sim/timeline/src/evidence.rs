@@ -6,7 +6,7 @@ use fencepost_faults::{Action, Fault};
 use fencepost_models::shop::SecondLock;
 use serde::{Deserialize, Serialize};
 
-use crate::judge::{Level, ViolationKind};
+use crate::judge::{Books, Level, ViolationKind};
 use crate::scenario::{Outcome, Recipe, Scenario};
 use crate::words::count;
 use crate::world::SimTime;
@@ -34,6 +34,10 @@ pub enum Untested {
     SalesNotCounted,
     /// In each run, clients wait in vain for the lock from a fault until the end.
     Blocked,
+    /// Redis has the stock, and the run ends before a sale could show that it has lost a write.
+    NoLaterSale,
+    /// The scenario's own faults hit servers to which no buyer talks.
+    UnusedServers,
 }
 
 impl Untested {
@@ -49,7 +53,8 @@ impl Untested {
             Self::FaultNeverFired => "`fencepost run` shows which fault it is.",
             Self::NoLeaseCouldEnd => "Set `duration` to several leases.",
             Self::NoRival => "Raise `shop.buyers`, or lower `shop.rivals_after`.",
-            Self::TooShort => "Raise `duration`.",
+            Self::TooShort | Self::NoLaterSale => "Raise `duration`.",
+            Self::UnusedServers => "Choose a lock on these servers, or set `lock.stock_in`.",
             Self::SalesNotCounted => "An older fencepost wrote it. Run the hunt again.",
             Self::Blocked => {
                 "Give each fault an end and raise `duration`, or set `judge.max_wait`."
@@ -68,6 +73,8 @@ impl Untested {
             Self::TooShort => "the time ended before a late write or a deadlock could show",
             Self::SalesNotCounted => "the report does not say whether anything was sold",
             Self::Blocked => "the clients waited in vain for the lock from a fault until the end",
+            Self::NoLaterSale => "the run ends before a sale could show a lost write",
+            Self::UnusedServers => "no buyer uses the servers that the faults hit",
         }
     }
 }
@@ -90,6 +97,19 @@ pub struct Evidence {
     /// Whether the scenario's own faults have blocked a run until its end. That run was not long enough.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_blocked: bool,
+    /// Whether one of the scenario's own faults hits a server to which no buyer talks.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub hits_unused_server: bool,
+    /// The number of runs in which Redis deducted a piece that has no order, or lost the stock.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub seeds_with_missing: u64,
+    /// Whether a run has ended while Redis offered a sold piece again. Other runs cannot make up for that.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub offers_sold_piece: bool,
+}
+
+const fn is_zero(number: &u64) -> bool {
+    *number == 0
 }
 
 impl Evidence {
@@ -101,7 +121,8 @@ impl Evidence {
             || scenario.shop.lock_use.rivals_after >= open;
         // The user's own code may start several holders in one buyer.
         let lacks_rival = is_alone && !matches!(scenario.lock, Recipe::Own(_));
-        Self { lease_outlasts_run, lacks_rival, ..Self::default() }
+        let hits_unused_server = scenario.hits_unused_server();
+        Self { lease_outlasts_run, lacks_rival, hits_unused_server, ..Self::default() }
     }
 
     pub fn of(scenario: &Scenario, outcome: &Outcome) -> Self {
@@ -131,6 +152,8 @@ impl Evidence {
             seeds_with_sales: u64::from(books.sold > 0 || works_elsewhere),
             seeds_with_all_faults: u64::from(declared.all(|fault| fault.fired)),
             fenced_off: books.fenced_off,
+            seeds_with_missing: u64::from(lacks_pieces(books)),
+            offers_sold_piece: books.awaits_sale() && books.surplus() > 0,
             ..Self::before(scenario)
         }
     }
@@ -144,6 +167,9 @@ impl Evidence {
                 .saturating_add(more.seeds_with_all_faults),
             seeds_long_enough: self.seeds_long_enough.saturating_add(more.seeds_long_enough),
             lacks_rival: self.lacks_rival || more.lacks_rival,
+            hits_unused_server: self.hits_unused_server || more.hits_unused_server,
+            seeds_with_missing: self.seeds_with_missing.saturating_add(more.seeds_with_missing),
+            offers_sold_piece: self.offers_sold_piece || more.offers_sold_piece,
             is_blocked: self.is_blocked || more.is_blocked,
             fenced_off: self.fenced_off.saturating_add(more.fenced_off),
             lease_outlasts_run: self.lease_outlasts_run || more.lease_outlasts_run,
@@ -155,6 +181,8 @@ impl Evidence {
     pub fn untested(self, idle: Option<Untested>) -> Option<Untested> {
         let when = |is_so: bool, reason| is_so.then_some(reason);
         when(self.seeds_with_sales == 0, Untested::NothingSold)
+            .or(when(self.hits_unused_server, Untested::UnusedServers))
+            .or(when(self.offers_sold_piece, Untested::NoLaterSale))
             .or(idle)
             .or(when(self.seeds_with_all_faults == 0, Untested::FaultNeverFired))
             .or(when(self.lease_outlasts_run, Untested::NoLeaseCouldEnd))
@@ -172,7 +200,19 @@ pub fn delays_beyond(fault: &Fault, time: Duration) -> bool {
 
 /// The words with which the verdict on a run without violations begins.
 pub fn no_violation(outcome: &Outcome) -> &'static str {
-    if outcome.ends_blocked() { "no data was lost" } else { "nothing was wrong" }
+    match &outcome.verdict.books {
+        books if books.awaits_sale() => "nothing was oversold so far",
+        books if lacks_pieces(books) => MISSING,
+        _ if outcome.ends_blocked() => "no data was lost",
+        _ => "nothing was wrong",
+    }
+}
+
+pub const MISSING: &str = "nothing was oversold, but some pieces are neither left nor sold";
+
+/// Whether pieces of a stock in Redis are gone without an order. That is no violation.
+pub const fn lacks_pieces(books: &Books) -> bool {
+    books.redis.is_some() && books.missing() > 0
 }
 
 /// The words with which the verdict on an overlap begins.
@@ -199,6 +239,9 @@ pub fn level_of(scenario: &Scenario, outcome: &Outcome) -> Level {
 pub fn untested_by(scenario: &Scenario, outcome: &Outcome) -> Option<Untested> {
     if !outcome.verdict.violations.is_empty() {
         return None;
+    }
+    if outcome.verdict.books.awaits_sale() {
+        return Some(Untested::NoLaterSale);
     }
     // So is a scenario without faults whose first task is to prevent a violation.
     let is_task = scenario.tasks.first().is_some_and(|task| !task.avoids.is_empty());

@@ -56,6 +56,10 @@ fn habits(scenario: &Scenario) -> String {
     let retries = u64::from(*retries);
     let habits = [
         scenario.lock.has_stock().then(|| "the stock in the same database".to_owned()),
+        scenario.redis_stock().map(|it| match it.is_filter {
+            true => "the stock in Redis and in the store".to_owned(),
+            false => "the stock in Redis".to_owned(),
+        }),
         match lease_check {
             LeaseCheck::None => None,
             LeaseCheck::BeforeWrite => Some("a lease check before each write".to_owned()),
@@ -64,6 +68,7 @@ fn habits(scenario: &Scenario) -> String {
         (retries > 0).then(|| words::count(retries, "retry", "retries")),
         order_id.then(|| "orders with an id".to_owned()),
         match orders {
+            _ if !scenario.shop.has_order_store() => None,
             Orders::WithStock => None,
             Orders::AfterStock => {
                 Some("orders in a second store, written after the stock".to_owned())
@@ -84,15 +89,16 @@ fn habits(scenario: &Scenario) -> String {
 fn lock(scenario: &Scenario) -> String {
     let recipe = &scenario.lock;
     let name = recipe.as_str();
+    let used = scenario.backend.as_ref().filter(|_| scenario.uses_servers());
+    let backend = used.map(|one| format!(" on {}", one.as_str())).unwrap_or_default();
+    let version = used.and(scenario.version()).map(|it| format!(" ({})", it.product()));
+    let version = version.unwrap_or_default();
     if *recipe == Recipe::None {
-        return "no lock".to_owned();
+        return format!("no lock{backend}{version}");
     }
     if !recipe.is_lock() {
-        return format!("no lock, {name}");
+        return format!("no lock, {name}{backend}{version}");
     }
-    let backend = scenario.backend.as_ref().map(|one| format!(" on {}", one.as_str()));
-    let backend = backend.unwrap_or_default();
-    let version = scenario.version().map(|it| format!(" ({})", it.product())).unwrap_or_default();
     let lease = recipe.lease().zip(scenario.granted_lease()).map(|(asked, granted)| {
         let asked =
             (asked != granted).then(|| format!(" (asked for {})", fencepost_faults::show(asked)));

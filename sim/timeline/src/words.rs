@@ -98,3 +98,8 @@ pub fn capitalised(text: &str) -> String {
     let first = letters.next().map(|first| first.to_uppercase().to_string()).unwrap_or_default();
     first + letters.as_str()
 }
+
+/// Words what a Redis server has: `a stock of 4`.
+pub(crate) fn stock(stock: Option<u64>) -> String {
+    stock.map_or("no stock".to_owned(), |it| format!("a stock of {it}"))
+}

@@ -23,6 +23,7 @@ use std::time::Duration;
 use fencepost_core::machine::{CloseReason, ConnectionId, NodeId};
 use fencepost_core::message::Message;
 use fencepost_core::note::Note;
+use fencepost_core::shop::{RedisStock, ShopRequest};
 use fencepost_faults::FaultKind;
 use serde::Serialize;
 
@@ -225,6 +226,7 @@ pub struct History {
     roles: Vec<Role>,
     pub(crate) store_issues_tokens: bool,
     pub(crate) store_has_version: bool,
+    pub(crate) redis_stock: Option<RedisStock>,
     /// The end of the run, which can be after the last record.
     ended: SimTime,
     /// For each fault, when the last operation that it slowed is done.
@@ -337,6 +339,18 @@ impl History {
     #[doc(hidden)]
     pub const fn has_versions(&self) -> bool {
         self.store_has_version
+    }
+
+    /// Returns the stock of the run, if Redis has it.
+    #[doc(hidden)]
+    pub const fn redis_stock(&self) -> Option<&RedisStock> {
+        self.redis_stock.as_ref()
+    }
+
+    /// Returns the request that a buyer makes with a message, wherever the stock is.
+    #[doc(hidden)]
+    pub fn shop_request(&self, message: &Message) -> Option<ShopRequest> {
+        ShopRequest::of(message).or_else(|| self.redis_stock()?.request(message))
     }
 
     /// Returns the word for the number that the store checks.

@@ -26,7 +26,7 @@ use std::time::Duration;
 
 use fencepost_core::machine::NodeId;
 use fencepost_faults::{
-    Action, BEFORE_REPLICATION, Fault, FaultClass, HOLDER, MASTER, Plan, REQUESTER, REST, Start,
+    Action, Fault, FaultClass, HOLDER, MASTER, Plan, REPLICATION_EVENTS, REQUESTER, REST, Start,
 };
 
 use super::clients::holder;
@@ -88,7 +88,7 @@ pub struct Armed {
     pub fault: Fault,
     pub nodes: Vec<NodeId>,
     pub links: Vec<LinkId>,
-    /// The links from a master to its replicas that are cut for [`BEFORE_REPLICATION`].
+    /// The links from a master to its replicas that are cut for one of [`REPLICATION_EVENTS`].
     pub replication: Vec<LinkId>,
     pub began_at: Option<SimTime>,
     /// The record of the fault's begin, which is the cause of its effects.
@@ -115,7 +115,7 @@ pub struct Injector {
     pub faults: Vec<Armed>,
     /// The server that has the lock when the run begins, if a single server has it.
     pub first_master: Option<NodeId>,
-    /// Whether a fault has the event [`BEFORE_REPLICATION`].
+    /// Whether a fault has one of [`REPLICATION_EVENTS`].
     pub watches_replication: bool,
     /// How many triggers are still to be pulled.
     waiting: usize,
@@ -126,9 +126,9 @@ impl Injector {
         let faults: Result<Vec<_>, _> = plan.iter().map(|fault| arm(fault, names)).collect();
         let faults = faults?;
         let waiting = faults.iter().filter(|fault| fault.waiting_for.is_some()).count();
-        let watches_replication = plan
-            .iter()
-            .any(|it| matches!(&it.start, Start::When(it) if it.event == BEFORE_REPLICATION));
+        let watches_replication = plan.iter().any(
+            |it| matches!(&it.start, Start::When(it) if REPLICATION_EVENTS.contains(&&*it.event)),
+        );
         Ok(Self { faults, first_master: None, watches_replication, waiting })
     }
 

@@ -33,6 +33,8 @@ pub fn master(history: &History, first: NodeId) -> NodeId {
             Note::KeySet { key, .. } | Note::MemberSet { key, .. } => {
                 locks.contains(&key) && is_asked_by_client(history, record)
             }
+            // Without a lock, the master is the server of the stock.
+            Note::StockWritten { .. } => locks.is_empty() && history.redis_stock().is_some(),
             Note::Granted { .. } | Note::Event { event: "leader-elected", .. } => true,
             Note::PostgreSql { event, .. } | Note::Event { event, .. } => {
                 *event == STANDBY_PROMOTED

@@ -130,6 +130,8 @@ fn the_corpus_as_operation_histories() {
         } else {
             0
         };
+        // The history leaves the commands for a stock in Redis out.
+        let seen = if scenario.redis_stock().is_some() { 0 } else { seen };
         let read = count("read", Kind::Ok);
         assert!((seen..=seen + looked).contains(&read), "{name}: {read} read, {seen} seen");
         let repeated = history.iter().filter(|operation| operation.repeated).count();

@@ -218,13 +218,14 @@ impl System for Cluster {
     fn add(it: &RedisCluster, setup: Setup<'_>, world: &mut World) -> Option<Servers> {
         let nodes = next_nodes(world, it.servers());
         let settings = it.node(&nodes);
+        let with_stock = Self::grantors(it, setup.redis_stock.map(|it| &it.key));
         for name in Self::servers(it) {
             let (redis, settings) = (it.redis, settings.clone());
             let installation = installation(setup);
             let start = move |boot| {
                 Server::installed_in_cluster(boot, redis, settings.clone(), &installation)
             };
-            let node = world.add_server(&name, start);
+            let node = super::add_server(world, (&name, with_stock.contains(&name)), setup, start);
             let failover = ["CLUSTER", "FAILOVER"].map(|word| Bytes::from_static(word.as_bytes()));
             world.set_failover(node, Message::Redis(failover.into()));
         }

@@ -8,12 +8,14 @@ mod replication;
 mod sentinel;
 mod single;
 
-use fencepost_core::machine::NodeId;
+use fencepost_core::machine::{Boot, NodeId};
 use fencepost_product::{Behaviour, Servers, Setup};
+use fencepost_world::World;
 
 use crate::model::client::Address;
-use crate::model::server::RedisSettings;
+use crate::model::server::{RedisSettings, Server};
 use crate::model::{Installation, Release};
+use crate::stock::Witness;
 
 pub use self::cluster::{Cluster, RedisCluster};
 pub use self::conf::save_key;
@@ -49,6 +51,20 @@ fn installation(setup: Setup<'_>) -> Installation {
     let mut it = setup.release_of(Release::ALL).map(Installation::of).unwrap_or_default();
     it.save = setup.options.and_then(|save| save.downcast_ref().cloned()).or(it.save);
     it
+}
+
+/// Adds a server that can get the stock. `is_first_master` says whether it has the lock's key when the run begins.
+fn add_server(
+    world: &mut World,
+    (name, is_first_master): (&str, bool),
+    setup: Setup<'_>,
+    start: impl Fn(Boot) -> Server + 'static,
+) -> NodeId {
+    let Some(stock) = setup.redis_stock.cloned() else { return world.add_server(name, start) };
+    world.add_server(name, move |boot| {
+        let incarnation = boot.incarnation;
+        Witness::new(start(boot), stock.clone(), incarnation, is_first_master)
+    })
 }
 
 /// Without an address, clients connect to the first node.

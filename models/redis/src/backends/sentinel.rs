@@ -199,11 +199,8 @@ impl System for Sentinel {
         for name in Self::servers(it) {
             let settings = it.server(servers.first().copied());
             let installation = installation(setup);
-            servers.push(
-                world.add_server(&name, move |boot| {
-                    Server::installed(boot, settings, &installation)
-                }),
-            );
+            let start = move |boot| Server::installed(boot, settings, &installation);
+            servers.push(super::add_server(world, (&name, servers.is_empty()), setup, start));
         }
         let settings = it.sentinel(*servers.first()?);
         let failover = ["SENTINEL", "FAILOVER"].map(|word| Bytes::from_static(word.as_bytes()));

@@ -61,8 +61,8 @@ impl System for Single {
     fn add(it: &RedisSettings, setup: Setup<'_>, world: &mut World) -> Option<Servers> {
         let settings = *it;
         let installation = installation(setup);
-        let node =
-            world.add_server("redis", move |boot| Server::installed(boot, settings, &installation));
+        let start = move |boot| Server::installed(boot, settings, &installation);
+        let node = super::add_server(world, ("redis", true), setup, start);
         super::servers(vec![node], None, setup)
     }
 }

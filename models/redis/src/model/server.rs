@@ -6,6 +6,7 @@ mod cron;
 mod idle;
 mod loading;
 mod migration;
+mod preloaded;
 
 use std::time::Duration;
 

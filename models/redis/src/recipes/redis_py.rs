@@ -74,7 +74,7 @@ impl Method for RedisPy {
         keys.key("extend_by", by, Maybe(WHOLE), &mut it.extend_by);
         let replace = "whether `extend` replaces the rest of the lease and does not add to it";
         keys.key("replace_ttl", replace, Switch, &mut it.replace_ttl);
-        let replicas = "how many replicas have to acknowledge a grant within a second (`WAIT`)";
+        let replicas = "how many replicas have to acknowledge a grant, and a deduction in Redis, within a second (`WAIT`)";
         keys.key("wait_replicas", replicas, 0..=MAX_REPLICAS, &mut it.wait_replicas);
         keys.key("key", "the lock's key", KEY, &mut it.key);
     }

@@ -157,7 +157,8 @@ pub fn lock_keys(
     keys.key("discovery", discovery, OneOf("discovery mode", &Discovery::ALL), &mut it.discovery);
     let role = "whether a client checks the role of a server before it uses that server";
     keys.key("check_role", role, Switch, &mut it.check_role);
-    let replicas = "how many replicas have to acknowledge a grant (`WAIT`)";
+    let replicas =
+        "how many replicas have to acknowledge a grant, and a deduction in Redis (`WAIT`)";
     keys.key("wait_replicas", replicas, 0..=MAX_REPLICAS, &mut it.wait_replicas);
     let wait = "how long the replicas have to acknowledge a grant; shorter than `timeout`";
     keys.key("wait_timeout", wait, Time::from(MILLISECOND), &mut it.wait_timeout);

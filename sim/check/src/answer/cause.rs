@@ -5,16 +5,20 @@ use fencepost_scenario::scenario::{Fencing, Outcome, Scenario};
 use fencepost_scenario::story::{Ending, Mechanism};
 use fencepost_search::words::worst;
 pub use fencepost_search::words::{is_two_holders, result};
-use fencepost_world::judge::{Level, ViolationKind as Kind};
+use fencepost_world::judge::{Level, Loss, LostWrite, ViolationKind as Kind};
 
 use crate::question::times::{self, about, behaviour, millis};
 
 pub const FORGETS: &str = "makes the server forget the lock";
+pub const BRINGS_BACK: &str = "brings a sold item back";
 
 /// Returns what a fault does to the lock, as the rest of a sentence: "a restart of Redis …".
 pub fn effect(scenario: &Scenario, outcome: &Outcome, kinds: &[Kind]) -> &'static str {
     let is_own_result = worst(kinds.iter().copied())
         .is_none_or(|it| it.row().level == Level::GetsStuck || it.row().needs_jobs);
+    if lost_write(outcome, kinds).is_some() {
+        return BRINGS_BACK;
+    }
     let twice = kinds.iter().copied().find(|kind| is_two_holders(*kind));
     match twice.map(|kind| Mechanism::of(scenario, outcome, kind).and_then(|it| it.ending)) {
         _ if is_own_result && kinds.contains(&Kind::StuckLock) => {
@@ -40,6 +44,9 @@ pub fn effect(scenario: &Scenario, outcome: &Outcome, kinds: &[Kind]) -> &'stati
 /// Returns why a run shows these kinds of violations. `None` if there are none.
 pub fn cause(scenario: &Scenario, outcome: &Outcome, kinds: &[Kind]) -> Option<String> {
     let worst = worst(kinds.iter().copied())?;
+    if let Some(cause) = lost_write(outcome, kinds) {
+        return Some(cause.to_owned());
+    }
     let twice = kinds.iter().copied().find(|kind| is_two_holders(*kind));
     let row = worst.row();
     match (worst, twice) {
@@ -64,6 +71,15 @@ pub fn cause(scenario: &Scenario, outcome: &Outcome, kinds: &[Kind]) -> Option<S
         }
         _ => row.cause.or_else(|| Some(&outcome.verdict.first(worst)?.detail)).map(str::to_owned),
     }
+}
+
+/// Returns the cause, if the first oversale of a run comes from a write that Redis has lost.
+fn lost_write(outcome: &Outcome, kinds: &[Kind]) -> Option<&'static str> {
+    let oversale = outcome.verdict.first(Kind::Oversell).filter(|it| kinds.contains(&it.kind))?;
+    Some(match LostWrite::behind(&outcome.run.history, oversale.record)?.loss? {
+        Loss::NeverCopied => "another master lacks a confirmed deduction",
+        Loss::Restarted(_) | Loss::Overwritten(_) => "Redis rolls the stock back",
+    })
 }
 
 fn two_holders(scenario: &Scenario, outcome: &Outcome, kind: Kind) -> String {

@@ -7,7 +7,7 @@ use fencepost_product::Group;
 use fencepost_search::table::{ALL_LIMITS, EVERYDAY, KILLED, NO_FAULT};
 use fencepost_world::judge::{Level, ViolationKind};
 
-use super::cause::result;
+use super::cause::{BRINGS_BACK, result};
 use super::report::{CheckReport, GroupReport};
 use crate::question::assume::Assumed;
 use crate::question::times::millis;
@@ -117,8 +117,11 @@ pub fn items(report: &CheckReport, group: Group) -> Vec<Item> {
             &format!("a run with random faults {}", it.result),
         ));
     }
-    items
-        .order_by_key(|it| (Reverse(it.level), it.name != NO_FAULT.name && it.name != KILLED.name));
+    // No change of the lock repairs a lost write of the stock, so the user has to hear of that first.
+    items.order_by_key(|it| {
+        let is_ordinary = it.name == NO_FAULT.name || it.name == KILLED.name;
+        Reverse((it.level, it.summary.ends_with(BRINGS_BACK), is_ordinary))
+    });
     let mut seen = std::collections::BTreeSet::new();
     items.retain(|it| seen.insert(it.name.clone()));
     items

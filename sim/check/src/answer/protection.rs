@@ -21,12 +21,18 @@ pub enum Protection {
     /// The lock's own server takes the write.
     SameServer,
     ConditionalUpdate,
+    /// Redis has the stock, and only filters the orders.
+    StoreDecides,
+    /// Redis has the only stock. No token saves it from a lost write.
+    OnlyRedis,
 }
 
 impl Protection {
     /// `kinds` are the violations within the user's limits.
     pub fn of(scenario: &Scenario, kinds: &[ViolationKind], has_refused: bool) -> Self {
         match scenario.fencing() {
+            _ if scenario.redis_stock().is_some_and(|it| it.is_filter) => Self::StoreDecides,
+            _ if scenario.redis_stock().is_some() => Self::OnlyRedis,
             _ if only_overlaps(scenario) => Self::ConditionalUpdate,
             _ if scenario.lock.has_stock() && kinds.contains(&ViolationKind::StaleWrite) => {
                 Self::None
@@ -43,7 +49,7 @@ impl Protection {
 
     /// Whether a user can accept the overlaps.
     pub const fn is_by_design(self) -> bool {
-        !matches!(self, Self::None | Self::FallingToken)
+        !matches!(self, Self::None | Self::FallingToken | Self::OnlyRedis)
     }
 
     /// Returns the end of the sentence "No data is lost…".
@@ -64,6 +70,8 @@ impl Protection {
                 ": the lock's server refuses the write of a client that has lost the lock."
             }
             Self::ConditionalUpdate => ": each order is one conditional update.",
+            Self::StoreDecides => ": the database decides each sale, whatever Redis has lost.",
+            Self::OnlyRedis => ", but only for as long as Redis loses no write.",
         }
     }
 }

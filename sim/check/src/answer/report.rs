@@ -13,6 +13,7 @@ use fencepost_world::judge::{Level, ViolationKind};
 use serde::{Serialize, Serializer};
 
 use super::groups;
+use super::missing::Missing;
 use super::protection::Protection;
 use crate::fix::recommend::Recommendation;
 use crate::question::assume::Assumed;
@@ -76,6 +77,8 @@ pub struct CheckReport {
     pub(crate) kinds: Vec<ViolationKind>,
     #[serde(skip)]
     pub(crate) protection: Protection,
+    #[serde(skip)]
+    pub(crate) missing: Missing,
     /// Why a run has no verdict.
     #[serde(skip)]
     pub(crate) failure: Option<String>,
@@ -160,6 +163,8 @@ pub struct LockReport {
     /// Whether a client holds the lock across its orders.
     #[serde(skip)]
     pub(crate) is_role: bool,
+    #[serde(skip)]
+    pub(crate) uses_servers: bool,
     /// Where the check assumes the data, if the lock's servers could keep it.
     #[serde(skip)]
     pub(crate) data: Option<&'static str>,

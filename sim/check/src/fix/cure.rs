@@ -14,6 +14,9 @@ use crate::question::{Question, times};
 /// The lease for a lock that has none: the default of many libraries.
 const USUAL_LEASE: Duration = Duration::from_secs(30);
 
+/// The key of the warning that a cure without a lock leaves the servers unused.
+const UNUSED_SERVERS: &str = "backend";
+
 /// A change of the lock, of its servers or of the store.
 #[derive(Clone, Debug)]
 pub struct Cure {
@@ -82,8 +85,15 @@ fn applies_to(entry: &CureEntry, question: &Question) -> bool {
     let allows = |names: &Option<Vec<String>>, name: Option<&str>| {
         names.as_ref().is_none_or(|names| names.iter().any(|it| Some(it.as_str()) == name))
     };
+    let is_only_in_redis = scenario.redis_stock().is_some_and(|it| !it.is_filter);
+    // No token saves a stock from a write that Redis loses, and a store that decides each sale needs none.
+    if scenario.redis_stock().is_some() && entry.protects && entry.needs != Some(Need::StockInRedis)
+    {
+        return false;
+    }
     let has = |need| match need {
         Need::Tokens => scenario.lock.gives_tokens(),
+        Need::StockInRedis => is_only_in_redis,
         Need::Job => scenario.shop.lock_use.job.is_some(),
         Need::Replicas => scenario.backend.as_ref().is_some_and(|it| it.replicas() > 0),
         Need::Lease => scenario.lock.lease().is_some(),
@@ -118,11 +128,17 @@ pub fn cures(question: &Question, assumed: &Assumed) -> Vec<Cure> {
         let mut cured = question.with(&settings).ok()?;
         cured.announced = Some(announced);
         let changed = &cured.scenario;
-        let is_possible = changed.warnings().iter().all(|it| known.contains(it));
+        let is_possible =
+            changed.warnings().iter().all(|it| known.contains(it) || it.key == UNUSED_SERVERS);
         // The lock's token means nothing to a store that issues its own.
         let is_possible = is_possible
             && !(changed.store_issues_tokens()
                 && changed.shop.fencing != question.scenario.shop.fencing);
+        // Another lock does not move the user's stock out of Redis.
+        let moves_stock = question.scenario.redis_stock().is_some()
+            && changed.redis_stock().is_none()
+            && changed.lock.is_lock();
+        let is_possible = is_possible && !moves_stock;
         let code = filled(&code_for(question, &entry.code));
         // A model can have a token that the user has no way to get from the library.
         let lacks_token =
@@ -222,6 +238,7 @@ mod tests {
             ("django-pglock", None, "backend.pooler=transaction"),
             ("django-pglock", None, "backend.replicas=1"),
             ("redis-py", Some("redis"), "backend.maxmemory_policy=allkeys-lru"),
+            ("redis-py", None, "stock_in=redis"),
         ] {
             let on = on.and_then(Backend::named);
             questions.push(Question::about(name, on.as_ref(), &[setting.to_owned()]).unwrap());

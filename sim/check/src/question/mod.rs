@@ -126,6 +126,13 @@ impl Question {
 
     /// Says where the data is, if the recipe leaves a choice.
     pub(crate) fn place_of_data(&self) -> Option<&'static str> {
+        if self.scenario.has_one_redis_master() {
+            return Some(match self.scenario.redis_stock() {
+                None => "in a database, not in Redis (stock_in=store)",
+                Some(it) if it.is_filter => "in Redis and in a database (stock_in=redis-and-store)",
+                Some(_) => "in this Redis (stock_in=redis)",
+            });
+        }
         lock_key(&self.scenario, "stock_in")?;
         Some(match &self.scenario.lock {
             lock if !lock.has_stock() => "in another database (stock_in=store)",
@@ -218,8 +225,9 @@ impl Question {
         let settings: &Vec<String> = &version.into_iter().chain(settings.iter().cloned()).collect();
         let title = format!("{} {} on {}", lock.library, lock.lock, backend.as_str());
         // With a second store, a writer that dies between its two writes would lose data under any lock.
+        let orders = if recipe.is_read_write() { "orders = \"with-stock\"\n" } else { "" };
         let text = format!(
-            "title = {}\n\n{}\n[lock]\nrecipe = \"{}\"\n{}\n[shop]\nbuyers = {CLIENTS}\norders = \"with-stock\"\n",
+            "title = {}\n\n{}\n[lock]\nrecipe = \"{}\"\n{}\n[shop]\nbuyers = {CLIENTS}\n{orders}",
             toml_edit::Value::from(title),
             backend.new_section(),
             recipe.as_str(),

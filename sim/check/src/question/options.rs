@@ -261,6 +261,8 @@ impl Options<'_> {
         let in_section =
             |section| Some(format!("{section}.{}", self.row(&format!("{section}.{name}"))?.name));
         let key = ["lock", "backend", "shop"].into_iter().find_map(in_section);
+        // A lock without this key says why its stock cannot be in Redis.
+        let key = key.or_else(|| same_name(name, ["stock_in"]).map(|it| format!("lock.{it}")));
         if let Some(key) =
             key.filter(|it| !DECIDED.contains(&it.as_str()) && self.special_values(name).is_none())
         {

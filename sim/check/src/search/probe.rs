@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use fencepost_models::message::Sort;
-use fencepost_models::shop::ShopRequest;
 use fencepost_scenario::scenario::{Backend, Scenario, Shop};
 use fencepost_search::NEVER;
 use fencepost_world::Role;
@@ -75,7 +74,7 @@ impl Probe {
             it.from == own.node
                 && is_to_server
                 && it.message.sort() != Sort::Chatter
-                && ShopRequest::of(&it.message).is_none()
+                && history.shop_request(&it.message).is_none()
         });
         let (mut renewals, mut renewed, mut last) = (Vec::new(), granted, granted);
         for sent in

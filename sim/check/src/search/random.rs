@@ -79,7 +79,7 @@ pub fn random_runs(
     };
     let calm = holding(base, short).but(|s| {
         // No client of such a recipe talks to the servers. They would only ping each other, and take faults away.
-        if !s.lock.is_lock() && rest::is_steady(s) {
+        if !s.uses_servers() && rest::is_steady(s) {
             s.backend = None;
         }
         let leases =

@@ -39,7 +39,7 @@ pub fn watchers(scenario: &Scenario) -> Vec<NodeId> {
 
 /// Returns the servers of a cluster that belong to another master than the lock's.
 pub fn other_shards(backend: &Backend, scenario: &Scenario) -> Vec<String> {
-    let (servers, grantors) = (backend.server_names(), backend.grantors(scenario.lock.key()));
+    let (servers, grantors) = (backend.server_names(), backend.grantors(scenario.key().as_ref()));
     // The replicas follow the masters in turn.
     let masters = servers[..backend.masters()].iter().cycle();
     let others = servers.iter().zip(masters).filter(|(_, master)| !grantors.contains(master));

@@ -17,6 +17,7 @@ use fencepost_world::{LimitReached, Limits, RunError, Skips};
 use rayon::{ThreadPool, ThreadPoolBuilder};
 
 use super::rest;
+use crate::answer::missing::Missing;
 use crate::question::times::millis;
 use crate::{CheckError, Progress};
 
@@ -121,16 +122,27 @@ pub struct Runner<'w> {
     /// Without tokens from the library, the recipe's own tokens mean nothing to the user.
     counts_tokens: bool,
     has_refused: AtomicBool,
+    missing: Mutex<Missing>,
 }
 
 impl<'w> Runner<'w> {
     pub const fn new(watch: &'w Watch, counts_tokens: bool) -> Self {
-        Self { watch, counts_tokens, has_refused: AtomicBool::new(false) }
+        Self {
+            watch,
+            counts_tokens,
+            has_refused: AtomicBool::new(false),
+            missing: Mutex::new(Missing::NONE),
+        }
     }
 
     /// Whether the store has refused a request in any run with two holders.
     pub fn has_refused(&self) -> bool {
         self.has_refused.load(Ordering::Relaxed)
+    }
+
+    /// Returns the worst loss of items in Redis that any run has had.
+    pub fn missing(&self) -> Missing {
+        *self.missing.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     pub fn note_refusal(&self) {
@@ -206,6 +218,9 @@ impl<'w> Runner<'w> {
         })?;
         if has_refusal(&outcome) {
             self.note_refusal();
+        }
+        if outcome.verdict.books.redis.is_some() {
+            self.missing.lock().unwrap_or_else(PoisonError::into_inner).add(&outcome.verdict.books);
         }
         if !self.counts_tokens {
             outcome.verdict.violations.retain(|one| one.kind != ViolationKind::TokenRegression);

@@ -186,6 +186,7 @@ pub fn facts(scenario: &Scenario, is_renewed: bool) -> Facts {
         (Need::IndependentServers, is(Backend::is_majority)),
         (Need::Successor, is(Backend::can_replace_master)),
         (Need::Stock, lock.has_stock()),
+        (Need::StockInRedis, scenario.redis_stock().is_some()),
         (Need::Fencing, scenario.fencing() != Fencing::Off),
     ];
     let shard = backend.map(|it| shard(it, scenario)).unwrap_or_default();
@@ -241,7 +242,8 @@ pub fn only_overlaps(scenario: &Scenario) -> bool {
 
 /// Returns the lock's master, and then the servers that can take its place.
 fn shard(backend: &Backend, scenario: &Scenario) -> Vec<String> {
-    let (mut servers, grantors) = (backend.server_names(), backend.grantors(scenario.lock.key()));
+    let (mut servers, grantors) =
+        (backend.server_names(), backend.grantors(scenario.key().as_ref()));
     if backend.behaviour().is_sharded {
         servers.retain(|server| !rest::other_shards(backend, scenario).contains(server));
     }

@@ -77,8 +77,7 @@ fn result(report: &CheckReport) -> Option<String> {
             "With this fix, only a fault lets two clients act at once.".to_owned()
         }
         Level::Overlaps => {
-            // The store's token protects the data under any lock.
-            let is_sure = it.is_confirmed || it.has_token_of_store;
+            let is_sure = it.is_confirmed || it.is_protected_by_store;
             let data =
                 if is_sure { "no data is lost" } else { "a short search finds no lost data" };
             format!("With this fix, {data}{}", it.after.protection.in_words())

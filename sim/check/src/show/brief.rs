@@ -71,6 +71,7 @@ pub fn remarks(report: &CheckReport) -> Vec<String> {
     let is_kept = report.level == Level::Overlaps && report.is_all_judged();
     long.into_iter()
         .chain(is_kept.then(|| format!("No data is lost{}", report.protection.in_words())))
+        .chain(report.missing.in_words())
         .collect()
 }
 

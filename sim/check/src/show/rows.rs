@@ -44,6 +44,9 @@ fn subject(report: &CheckReport) -> String {
         (Some(library), Some(version), Some(class)) => format!("{library} {version} ({class})"),
         _ => format!("The lock of \"{}\"", lock.name),
     };
+    if !lock.uses_servers {
+        return library;
+    }
     let servers = Backend::named(report.servers).and_then(|it| it.in_words());
     let servers = servers.or_else(|| lock.server?.split(' ').next());
     library + &servers.map(|it| format!(" on {it}")).unwrap_or_default()

@@ -66,14 +66,19 @@ fn every_variant() -> Vec<Note> {
         MemberRemoved { key: NAME, member: NAME, by_score: false },
         SessionEnded { lock: NAME, owner: NAME, reason: "" },
         PostgreSql { event: EVENT, peer: NodeId(0), detail: String::new() },
+        StockHeld { stock: None, is_master: false },
+        TurnedAway { from: NodeId(0), order: 0 },
     }
 }
+
+/// `NOTE_KINDS` has a released length, so no trigger can wait for these.
+const UNLISTED: [&str; 2] = ["stock-held", "turned-away"];
 
 #[test]
 fn each_variant_has_a_listed_kind_of_its_own_or_that_of_its_event() {
     let mut seen = Vec::new();
     for kind in every_variant().iter().map(Note::kind).filter(|kind| *kind != EVENT) {
-        assert!(NOTE_KINDS.contains(&kind), "`{kind}` is not listed");
+        assert_ne!(NOTE_KINDS.contains(&kind), UNLISTED.contains(&kind), "`{kind}` needs one list");
         assert!(!seen.contains(&kind), "two variants have the kind `{kind}`");
         seen.push(kind);
     }

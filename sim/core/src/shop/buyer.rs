@@ -15,6 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use self::order::{Outcome, Shop};
 use self::section::{hold, without_lock};
+use super::Database;
 use super::lock_use::{LockUse, WithoutLock};
 use super::protocol::{Orders, ShopRequest};
 use crate::locks::{Guarded, Lock};
@@ -139,7 +140,19 @@ pub(super) async fn order_under<L: Lock>(
 
 /// Buys with the store's conditional update and without a lock, until the shop is sold out.
 pub async fn buy_conditionally(host: Host, shop: ShopAddress, settings: BuyerSettings) {
-    let mut shop = Shop::new(host, shop, settings, &LockUse::default());
+    buy_conditionally_with(host, None, shop, settings, LockUse::default()).await;
+}
+
+/// The same with a connection to a stock in Redis, if there is one.
+#[doc(hidden)]
+pub async fn buy_conditionally_with(
+    host: Host,
+    redis: Option<Database>,
+    shop: ShopAddress,
+    settings: BuyerSettings,
+    lock_use: LockUse,
+) {
+    let mut shop = Shop::new(host, shop, settings, &lock_use).through(redis);
     loop {
         let order = shop.next_order();
         let outcome = shop.place(order, ShopRequest::Take { order }).await;

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use super::redis_stock::StockPlace;
 use super::schedule::Schedule;
 use crate::named::named;
 use crate::released::SessionEnd;
@@ -45,6 +46,11 @@ pub struct LockUse {
     pub rivals_after: Duration,
     /// Where a holder gets its fencing token.
     pub token_from: TokenFrom,
+    /// Where the stock is, if the lock is on Redis or there is none.
+    pub stock_in: StockPlace,
+    /// How many replicas have to acknowledge a deduction in Redis (`WAIT`). A lock whose settings have
+    /// `wait_replicas` uses that number instead.
+    pub wait_replicas: u32,
 }
 
 /// Where a holder gets its fencing token.

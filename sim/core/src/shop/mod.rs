@@ -13,7 +13,7 @@
 //!
 //! Two settings add habits of real shops. Buyers can repeat a request that got no answer, and the
 //! orders can be in another store than the stock. Each of them causes errors that no lock and no
-//! token prevents.
+//! token prevents. So does a stock in Redis ([`StockPlace`]), which can lose a confirmed write.
 
 pub mod buyer;
 mod client;
@@ -34,6 +34,7 @@ mod peers;
 pub mod protocol;
 #[doc(hidden)]
 pub mod reader;
+mod redis_stock;
 mod schedule;
 #[doc(hidden)]
 pub mod store;
@@ -42,6 +43,7 @@ pub mod store;
 pub use self::database::{Answered, Database, Statements};
 pub use self::lock_use::{Commit, Conversion, LockUse, SecondLock, TokenFrom, WithoutLock};
 pub use self::protocol::{Fencing, Orders, ShopReply, ShopRequest};
+pub use self::redis_stock::{RedisStock, StockPlace};
 pub use self::schedule::{Schedule, Scheduler};
 
 /// The messages of the shop's servers. An answer of any server is a `reply`.

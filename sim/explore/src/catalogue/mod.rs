@@ -104,7 +104,7 @@ pub struct CureEntry {
 }
 
 /// A property that a lock must have for a cure.
-#[derive(Clone, Copy, Debug, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Need {
     Tokens,
@@ -113,6 +113,8 @@ pub enum Need {
     Lease,
     Renewal,
     Lock,
+    /// Redis has the only stock.
+    StockInRedis,
 }
 
 /// A sentence that `compare` prints if the cells of one or two rows support it.

@@ -202,6 +202,9 @@ fn verdict<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt::
         return untested(why, painter, report);
     }
     let mut found = match words::kinds(report.violations_by_kind.keys()) {
+        none if none.is_empty() && report.evidence.is_some_and(|it| it.seeds_with_missing > 0) => {
+            fencepost_timeline::evidence::MISSING.to_owned()
+        }
         none if none.is_empty() => "nothing was wrong".to_owned(),
         kinds => report.with_news(&format!("found: {kinds}")),
     };

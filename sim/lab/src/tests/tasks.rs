@@ -25,7 +25,7 @@ const SPLIT: &str = add!(
 const AT_A_TIME: &str = "add=pause node=buyer-1 at=1900ms for=15s";
 
 /// The changes that the hint of each task suggests, in the order of the tasks.
-pub const SOLUTIONS: [(&str, &[&[&str]]); 23] = [
+pub const SOLUTIONS: [(&str, &[&[&str]]); 24] = [
     ("race", &[&["lock=set-nx"]]),
     ("jvm", &[&["backend.processes=2"]]),
     ("expiry", &[&["lock=set-nx"]]),
@@ -55,6 +55,7 @@ pub const SOLUTIONS: [(&str, &[&[&str]]); 23] = [
             &["shop.token_from=store"],
         ],
     ),
+    ("flash-sale", &[&["lock.stock_in=redis-and-store"]]),
     (
         "cluster",
         &[

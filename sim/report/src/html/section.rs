@@ -258,7 +258,7 @@ fn facts(scenario: &Scenario, outcome: &Outcome, replay: Option<&str>) -> Markup
         p class="verdict" data-level=(level) {
             @match untested_by(scenario, outcome) {
                 Some(untested) => { "? " (level) ": " (untested.in_words()) }
-                None if level == Level::Holds => { "✓ " (level) ": nothing was wrong" }
+                None if level == Level::Holds => { "✓ " (level) ": " (fencepost_timeline::evidence::no_violation(outcome)) }
                 None => { "✖ " (level) ": " (words::kinds(&verdict.kinds())) }
             }
         }

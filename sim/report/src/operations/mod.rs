@@ -58,8 +58,8 @@ use crate::jsonl::line;
 /// has no `stop-KIND`.
 ///
 /// The history does not have the events of servers, holds that a client lost or gave up without a
-/// release, background load, or actions of an operator. If no note names the thread of a
-/// connection, the connection has a process of its own.
+/// release, background load, actions of an operator, or the commands for a stock in Redis. If no
+/// note names the thread of a connection, the connection has a process of its own.
 ///
 /// # Errors
 ///

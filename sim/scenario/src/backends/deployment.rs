@@ -33,7 +33,12 @@ impl Deployment {
 
     pub(crate) fn setup(&self) -> Setup<'_> {
         let options = self.save.as_ref().map(|save| save as &dyn Any);
-        Setup { release: self.version.map(Version::as_str), stock: None, options }
+        Setup {
+            release: self.version.map(Version::as_str),
+            stock: None,
+            redis_stock: None,
+            options,
+        }
     }
 
     /// Reads or writes the keys that this backend has.

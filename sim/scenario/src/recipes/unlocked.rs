@@ -1,6 +1,6 @@
 //! The recipes without a lock: the race, and the store's own conditional update.
 //!
-//! They talk to no lock server and fit every backend. So a user can run one scenario with and without a
+//! They talk to no lock server, unless it has the stock, and fit every backend. So a user can run one scenario with and without a
 //! lock.
 
 use std::time::Duration;
@@ -9,7 +9,7 @@ use fencepost_faults::toml::{Keys, Maybe, Time};
 use fencepost_models::locks::none::NoLock;
 use fencepost_models::machine::Boot;
 use fencepost_models::process::Process;
-use fencepost_models::shop::buyer::buy_conditionally;
+use fencepost_models::shop::buyer::buy_conditionally_with;
 use fencepost_product::{Client, Method, Servers};
 
 use crate::keys::{MILLISECOND, OrNone};
@@ -93,7 +93,10 @@ impl Method for ConditionalUpdate {
         if client.only_reads {
             return client.buys_under(boot, |_| NoLock);
         }
-        let (shop, buyer) = (client.shop, client.buyer.clone());
-        client.process(boot, move |host| buy_conditionally(host, shop, buyer.clone()))
+        let own = client.clone();
+        client.process(boot, move |host| {
+            let redis = own.redis_stock.as_ref().map(|it| it(&host));
+            buy_conditionally_with(host, redis, own.shop, own.buyer.clone(), own.lock_use.clone())
+        })
     }
 }

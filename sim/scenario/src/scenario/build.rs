@@ -18,7 +18,10 @@ use fencepost_models::shop::orders::OrderStore;
 use fencepost_models::shop::store::{Books, Store, StoreSettings};
 use fencepost_product::{Buyers, Client, Servers, Setup};
 
-use super::{Backend, LinkSettings, Outcome, Recipe, Scenario, Shop, TokenFrom, Version};
+use super::redis_stock::SAME_LOSS;
+use super::{
+    Backend, Fencing, LinkSettings, Outcome, Recipe, Scenario, Shop, StockPlace, TokenFrom, Version,
+};
 use crate::judge::{Level, Verdict, Violation, ViolationKind, judge};
 use crate::own::{Node, OwnRecipe};
 use crate::quiet;
@@ -98,6 +101,15 @@ pub enum Failure {
         "`{fault}` needs a master with asynchronous replicas, such as that of `Scenario::sentinel()`"
     )]
     NoReplicas {
+        /// The fault, as text.
+        fault: String,
+    },
+    /// The scenario keeps its stock in Redis, and another of its settings rules that out.
+    #[error("the stock cannot be in Redis: {reason}. {SAME_LOSS}")]
+    StockInRedis { reason: &'static str },
+    /// A fault waits for a deduction in Redis, but the stock is not there.
+    #[error("`{fault}` needs a stock in Redis: set `lock.stock_in`, or call `with_stock_in`")]
+    NoStockInRedis {
         /// The fault, as text.
         fault: String,
     },
@@ -314,7 +326,7 @@ impl Scenario {
         let mut world = World::new(seed, self.network.latency);
         let shop = self.add_shop(&mut world);
         let servers = self.add_servers(&mut world);
-        for (name, client) in self.clients(shop) {
+        for (name, client) in self.clients(shop, servers.as_ref()) {
             // A recipe that needs servers fits a backend with some alone.
             let nobody = || Servers { nodes: Vec::new(), details: Rc::new(()) };
             let servers = servers.clone().unwrap_or_else(nobody);
@@ -356,14 +368,16 @@ impl Scenario {
 
     /// The nodes that the buyers are on. On [`Backend::Memory`] the first buyer is on the first node,
     /// the second on the second, and so on in turn.
-    fn clients(&self, shop: ShopAddress) -> Vec<(String, Client)> {
+    fn clients(&self, shop: ShopAddress, servers: Option<&Servers>) -> Vec<(String, Client)> {
         let processes = self.backend.as_ref().and_then(Backend::processes);
         let writers = self.shop.buyers - self.readers();
         let mut lock_use = self.shop.lock_use.clone();
         if !self.store_issues_tokens() {
             lock_use.token_from = TokenFrom::Lock;
         }
+        let redis_stock = self.connect_stock(servers);
         let client = |place: u16| Client {
+            redis_stock: redis_stock.clone(),
             place,
             only_reads: processes.is_none() && place >= writers,
             buyers: match processes {
@@ -412,7 +426,10 @@ impl Scenario {
     }
 
     fn add_servers(&self, world: &mut World) -> Option<Servers> {
+        let redis_stock = self.redis_stock();
+        world.set_redis_stock(redis_stock.clone());
         let setup = Setup {
+            redis_stock: redis_stock.as_ref(),
             release: self.version().map(Version::as_str),
             stock: self.lock.has_stock().then_some((self.shop.stock, self.shop.buyer.orders)),
             ..self.deployment.setup()
@@ -425,21 +442,32 @@ impl Scenario {
         let has_version = self.store_has_version();
         world.set_store_has_version(has_version);
         let ids = OrderIds::new(self.shop.order_id);
+        let add_orders = |world: &mut World, name| {
+            let ids = Rc::new(RefCell::new(ids.clone()));
+            world.add_server(name, move |_| OrderStore::new(ids.clone()))
+        };
+        let stock_in = self.shop.lock_use.stock_in;
+        if stock_in == StockPlace::Redis {
+            let store = add_orders(world, "store");
+            return ShopAddress { store, orders: store };
+        }
         let books = Books::opened_with(self.shop.stock, ids.clone());
-        let settings = StoreSettings { fencing: self.fencing(), orders: self.shop.buyer.orders };
+        // Behind Redis, the store gets only conditional updates, which have no token.
+        let is_behind_redis = stock_in == StockPlace::RedisAndStore;
+        let fencing = if is_behind_redis { Fencing::Off } else { self.fencing() };
+        let settings = StoreSettings { fencing, orders: self.shop.buyer.orders };
         // The node is there in any case, so that a seed draws the same faults wherever the stock is.
         let is_unused = self.lock.has_stock();
         let store = world.add_server("store", move |boot| {
-            let store =
-                Store::new(books.clone(), settings, boot.incarnation).with_version(has_version);
+            let store = Store::new(books.clone(), settings, boot.incarnation)
+                .with_version(has_version)
+                .behind_redis(is_behind_redis);
             if is_unused { store.unused() } else { store }
         });
         if !self.shop.has_order_store() {
             return ShopAddress { store, orders: store };
         }
-        let ids = Rc::new(RefCell::new(ids));
-        let orders = world.add_server("orders", move |_| OrderStore::new(ids.clone()));
-        ShopAddress { store, orders }
+        ShopAddress { store, orders: add_orders(world, "orders") }
     }
 
     /// Whether the parts fit together.
@@ -458,6 +486,9 @@ impl Scenario {
             return Err(Failure::Unfit { recipe: self.lock.as_str(), backend });
         }
         self.lock.check_fit(self.backend.as_ref())?;
+        if let Some(reason) = self.why_no_stock_in_redis() {
+            return Err(Failure::StockInRedis { reason });
+        }
         self.check_version()?;
         self.check_events()?;
         for (place, invariant) in self.invariants.iter().enumerate() {

@@ -161,7 +161,7 @@ impl Scenario {
             if stale.iter().all(|it| is_held_for_ever(it, &outcome)) {
                 // A write that never comes must not pass a store that would take any write.
                 if stale.is_empty() || self.fencing() != Fencing::Off || self.lock.has_stock() {
-                    outcome.verdict.unjudged.retain(|it| it.kind != ViolationKind::Oversell);
+                    outcome.verdict.forget_stale_writes();
                 }
                 return Ok(Some((longer, outcome)));
             }

@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use fencepost_faults::toml::quoted;
 use fencepost_faults::{
-    Action, BEFORE_REPLICATION, Fault, FaultKind, FaultLimits, FaultTargets, Focus, Plan,
-    RandomFaults, Stage, Start,
+    Action, Fault, FaultKind, FaultLimits, FaultTargets, Focus, Plan, REPLICATION_EVENTS,
+    RandomFaults, Stage, Start, UNREPLICATED_DEDUCTION,
 };
 use fencepost_models::locks::redis::RedisLockSettings;
 use fencepost_models::note::NOTE_KINDS;
@@ -47,9 +47,17 @@ impl Scenario {
 
     /// Refuses a fault that waits for an unknown event. The user's own code can note events of any name.
     pub(super) fn check_events(&self) -> Result<(), Failure> {
-        let needs_replicas =
-            |it: &&Fault| matches!(&it.start, Start::When(it) if it.event == BEFORE_REPLICATION);
-        if let Some(fault) = self.faults.iter().find(needs_replicas)
+        let waiting_for = |events: &[&str]| {
+            let waits =
+                |it: &&Fault| matches!(&it.start, Start::When(it) if events.contains(&&*it.event));
+            self.faults.iter().find(waits)
+        };
+        if let Some(fault) =
+            waiting_for(&[UNREPLICATED_DEDUCTION]).filter(|_| self.redis_stock().is_none())
+        {
+            return Err(Failure::NoStockInRedis { fault: fault.to_string() });
+        }
+        if let Some(fault) = waiting_for(&REPLICATION_EVENTS)
             && self.backend.as_ref().is_none_or(|it| it.replicas() == 0)
         {
             return Err(Failure::NoReplicas { fault: fault.to_string() });
@@ -62,7 +70,7 @@ impl Scenario {
                 .iter()
                 .chain(PRODUCTS.iter().flat_map(|it| it.events))
                 .copied()
-                .chain([BEFORE_REPLICATION])
+                .chain(REPLICATION_EVENTS)
         };
         for fault in &self.faults {
             if let Start::When(trigger) = &fault.start
@@ -125,7 +133,8 @@ impl Scenario {
 
     /// Returns the nodes that faults can hit and the events that faults can wait for.
     pub fn stage(&self) -> Stage {
-        let taken = if self.shop.has_order_store() { "stock-written" } else { "write-taken" };
+        let is_apart = self.shop.has_order_store() || self.redis_stock().is_some();
+        let taken = if is_apart { "stock-written" } else { "write-taken" };
         let backend = self.backend.as_ref();
         let grants = if self.lock.is_lock() { self.grants() } else { &[] };
         let mut server_events = if grants.is_empty() { vec![taken] } else { grants.to_vec() };
@@ -157,7 +166,7 @@ impl Scenario {
         let (stage, backend) = (self.stage(), self.backend.as_ref());
         let grants = self.grants();
         let mut focus = Focus::default();
-        focus.grantors = backend.map(|it| it.grantors(self.lock.key())).unwrap_or_default();
+        focus.grantors = backend.map(|it| it.grantors(self.key().as_ref())).unwrap_or_default();
         focus.grants = stage.server_events.clone();
         focus.grants.retain(|event| grants.is_empty() || grants.contains(event));
         focus.opens = self.opens_after();
@@ -215,7 +224,6 @@ fn message_names() -> Vec<&'static str> {
 
 /// Returns the names of the products' own events, each once.
 pub(super) fn product_events() -> Vec<&'static str> {
-    let all =
-        PRODUCTS.iter().flat_map(|product| product.events).copied().chain([BEFORE_REPLICATION]);
+    let all = PRODUCTS.iter().flat_map(|product| product.events).copied().chain(REPLICATION_EVENTS);
     all.collect::<BTreeSet<_>>().into_iter().collect()
 }

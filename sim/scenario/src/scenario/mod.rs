@@ -32,6 +32,7 @@ mod first;
 mod later_pauses;
 mod network;
 mod outcome;
+mod redis_stock;
 mod reference;
 mod release;
 mod render;
@@ -57,7 +58,7 @@ use fencepost_models::shop::{Conversion, LockUse, Orders};
 use fencepost_product::Operator;
 
 pub use fencepost_faults::{FaultKind, FaultLimits, FaultTargets, RandomFaults};
-pub use fencepost_models::shop::{Fencing, TokenFrom};
+pub use fencepost_models::shop::{Fencing, StockPlace, TokenFrom};
 
 pub use self::build::Failure;
 pub use self::diagnostic::{InvalidScenario, Located, ScenarioError};
@@ -187,7 +188,9 @@ impl Shop {
 
     /// Whether a second store records the orders.
     pub const fn has_order_store(&self) -> bool {
+        // With the stock in Redis, the first store has nothing but the orders.
         !matches!(self.buyer.orders, Orders::WithStock)
+            && !matches!(self.lock_use.stock_in, StockPlace::Redis)
     }
 }
 
@@ -321,6 +324,9 @@ impl Scenario {
     pub fn why_no_claims(&self) -> Option<&'static str> {
         match &self.lock {
             _ if !self.uses_shop() => Some("your own code does the work under the lock"),
+            _ if self.shop.lock_use.stock_in != StockPlace::Store => {
+                Some("the store's token does not protect a stock in Redis")
+            }
             lock if lock.has_stock() => Some(
                 "the database with the stock and the lock issues no tokens, and checks no version",
             ),
@@ -386,7 +392,7 @@ impl Scenario {
     /// has the lock.
     fn first_master(&self) -> Option<String> {
         let backend = self.backend.as_ref().filter(|backend| !backend.is_majority())?;
-        backend.grantors(self.lock.key()).into_iter().next()
+        backend.grantors(self.key().as_ref()).into_iter().next()
     }
 
     /// Whether one of the scenario's own faults names `master`.
@@ -431,7 +437,7 @@ impl Scenario {
 
     /// Returns the operator that changes the servers during a run, if there is one.
     fn operator(&self) -> Option<Operator> {
-        self.backend.as_ref()?.operator(self.lock.key()?)
+        self.backend.as_ref()?.operator(&self.key()?)
     }
 
     /// The name of the store of the orders, if there is one.

@@ -1,12 +1,13 @@
 //! The warnings about settings that have no effect, or cannot work.
 
-use fencepost_faults::{MASTER, show};
+use fencepost_faults::{Action, Fault, MASTER, show};
 use fencepost_models::locks::redisson::Subscriptions;
 use fencepost_models::shop::buyer::LeaseCheck;
 use fencepost_models::shop::{Commit, Conversion, LockUse, Schedule, SecondLock, WithoutLock};
 use fencepost_product::Warning;
 
-use super::{Fencing, Recipe, Scenario, TokenFrom};
+use super::{Backend, Fencing, Recipe, Scenario, TokenFrom};
+use crate::world::Role;
 
 impl Scenario {
     /// Describes the settings that have no effect or cannot work in this scenario, for example
@@ -36,6 +37,7 @@ impl Scenario {
         if self.lacks_tokens() {
             let why = match self.lock {
                 Recipe::ConditionalUpdate => "and needs none",
+                _ if self.redis_stock().is_some() => "so Redis refuses each request that it checks",
                 _ => "so the store refuses each request that it checks",
             };
             misplaced.push(Warning::new("fencing", format!("`{recipe}` gives no tokens, {why}")));
@@ -80,12 +82,15 @@ impl Scenario {
             misplaced.extend(self.lock.falling_token());
         }
         misplaced.extend(self.misplaced_token());
+        misplaced.extend(self.misplaced_wait());
+        misplaced.extend(self.unused_servers());
+        misplaced.extend(self.misplaced_empty_disk());
         misplaced.extend(self.misplaced_lock_use());
         misplaced.extend(self.misplaced_readers());
         let backend = self.backend.as_ref();
         misplaced.extend(self.lock.misplaced(backend));
         misplaced.extend(self.lock.misplaced_option(&self.shop.lock_use));
-        misplaced.extend(backend.map(|it| it.misplaced(self.lock.key())).unwrap_or_default());
+        misplaced.extend(backend.map(|it| it.misplaced(self.key().as_ref())).unwrap_or_default());
         if let Some(named) = self.deployment.version.filter(|it| Some(*it) != self.version()) {
             misplaced.push(Warning::new(
                 "version",
@@ -108,6 +113,34 @@ impl Scenario {
             .then_some("readers share the lock, and the store refuses all but the last one that claims a token");
         let why = self.why_no_claims().or(shared)?;
         (self.shop.lock_use.token_from != TokenFrom::Lock).then(|| Warning::new("token_from", why))
+    }
+
+    /// Returns a warning if the user has chosen servers to which no buyer talks.
+    fn unused_servers(&self) -> Option<Warning> {
+        let backend = self.backend.as_ref().filter(|it| !it.server_names().is_empty())?;
+        let advice = match self.has_one_redis_master() {
+            true => ". `stock_in = \"redis\"` in [lock] puts the stock there",
+            false => "",
+        };
+        let (servers, recipe) = (backend.as_str(), self.lock.as_str());
+        // A scenario has one Redis unless it says otherwise, so only a fault shows that the user means it.
+        let is_chosen = *backend != Backend::Redis(Default::default()) || self.hits_unused_server();
+        (is_chosen && !self.uses_servers()).then(|| {
+            let why = format!(
+                "no buyer of `{recipe}` uses `{servers}`, so no run tests these servers{advice}"
+            );
+            Warning::new("backend", why)
+        })
+    }
+
+    /// Returns a warning if a fault is to empty the disk of a store, which keeps its data through every fault.
+    fn misplaced_empty_disk(&self) -> Option<Warning> {
+        let is_store = |node: &str| self.nodes().contains(&(node.to_owned(), Role::Store));
+        let empties =
+            |it: &Fault| matches!(&it.action, Action::EmptyDisk { node } if is_store(node));
+        let why = "the store loses no commit, so an empty disk only restarts it. `stock_in = \"redis\"` in [lock] \
+                   puts the stock on a server that can lose it";
+        self.faults.iter().any(empties).then(|| Warning::new("faults.disk", why))
     }
 
     /// A lease that the user has chosen, and that the servers do not grant.

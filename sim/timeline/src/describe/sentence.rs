@@ -184,6 +184,18 @@ fn say_note(state: &State<'_>, record: &Record, note: &Note) -> Option<Sentence>
         Note::OrderRecorded { from, .. } => {
             (Ordinary, None, format!("{name}: an order of {} is recorded", state.name(*from)))
         }
+        Note::StockHeld { stock, .. } => {
+            // The note of the write says it.
+            if state.asker(record).is_some() {
+                return None;
+            }
+            (Quiet, None, format!("{name} has {}", words::stock(*stock)))
+        }
+        Note::TurnedAway { from, .. } => {
+            let text =
+                format!("{name} refuses an order of {}: no piece is left", state.name(*from));
+            (Notable, None, text)
+        }
         Note::RequestResent { request, .. } => {
             (Notable, None, format!("{name} has no answer to its {request}, and sends it again"))
         }

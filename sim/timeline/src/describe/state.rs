@@ -254,12 +254,15 @@ impl<'a> State<'a> {
         if let Some(standing) = product(note).and_then(|product| product.standing(note)) {
             self.standings.insert(record.node, standing);
         }
+        let is_only_filter = self.history().redis_stock().is_some_and(|it| it.is_filter)
+            && self.roles.servers.contains(&record.node);
         match note {
             Note::StockInitial { stock } => self.stock = Some(*stock),
             Note::WriteTaken { after, .. } => {
                 self.stock = Some(*after);
                 self.sold += 1;
             }
+            Note::StockWritten { .. } if is_only_filter => {}
             Note::StockWritten { after, .. } => self.stock = Some(*after),
             Note::OrderRecorded { .. } => self.sold += 1,
             _ => {

@@ -6,7 +6,7 @@
 //! rule       chooses the calls                why      the cause in one or two sentences
 //! rows       folds them between the steps     reruns   the same seed with a token, and with fewer faults
 //! names      short names for random values    page     writes it all
-//! earlier    holders from before the story
+//! earlier    holders from before the story     redis_stock  a write that Redis has lost
 //! ```
 
 mod calls;
@@ -15,6 +15,7 @@ mod exchanges;
 mod facts;
 mod names;
 mod page;
+mod redis_stock;
 mod reruns;
 mod rows;
 mod rule;
@@ -83,7 +84,11 @@ impl Explanation {
     pub fn of(scenario: &Scenario, outcome: &Outcome) -> Self {
         let mut story = Story::of(outcome, scenario.fencing());
         let mut reruns = Reruns { scenario, outcome, events_left: MOST_EVENTS };
-        let token = reruns.token();
+        let lost_write = story.focus.lost_write.filter(|_| story.focus.violation.is_some());
+        let no_token =
+            lost_write.and_then(|it| redis_stock::why_no_token(&outcome.run.history, it));
+        let token = no_token.or_else(|| reruns.token());
+        let stock = reruns.store_decides();
         let end = story.steps.last().map_or(SimTime::ZERO, |it| it.at);
         // The story of a refusal has two holders, but is about no violation.
         let violation =
@@ -112,6 +117,7 @@ impl Explanation {
         });
         it.further.extend(faults.or(later).map(|it| ("faults", it)));
         it.further.extend(token.map(|it| ("token", it)));
+        it.further.extend(stock.map(|it| ("stock", it)));
         it
     }
 

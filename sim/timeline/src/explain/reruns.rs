@@ -25,7 +25,7 @@ pub struct Reruns<'r> {
 
 impl Reruns<'_> {
     /// The error says why there is no run.
-    fn run(&mut self, mut scenario: Scenario) -> Result<Outcome, String> {
+    pub fn run(&mut self, mut scenario: Scenario) -> Result<Outcome, String> {
         let too_long = || format!("the further runs would have more than {MOST_EVENTS} events");
         if self.outcome.is_continuation() {
             return Err("a continuation belongs to the unchanged scenario".to_owned());
@@ -42,15 +42,20 @@ impl Reruns<'_> {
         outcome.map_err(|it| it.to_string())
     }
 
-    /// Says what the seed does with the store's token, if it oversells without any.
+    /// Says what the seed does with a token, if it oversells without any.
     pub fn token(&mut self) -> Option<String> {
         if self.scenario.fencing() != Fencing::Off || self.outcome.verdict.books.oversold() == 0 {
             return None;
         }
-        if let Some(reason) = self.scenario.why_no_claims() {
-            return Some(format!("Not tried: {reason}."));
-        }
-        let verdict = match self.run(self.scenario.clone().with_token(TokenFrom::Store)) {
+        // Only Redis can check a token for the stock that it keeps.
+        let (from, setting, keeper) =
+            match (self.scenario.redis_stock(), self.scenario.why_no_claims()) {
+                (Some(_), _) if !self.scenario.lock.gives_tokens() => return None,
+                (Some(_), _) => (TokenFrom::Lock, "shop.fencing=reads-and-writes", "Redis"),
+                (None, Some(reason)) => return Some(format!("Not tried: {reason}.")),
+                (None, None) => (TokenFrom::Store, "shop.token_from=store", "the store"),
+            };
+        let verdict = match self.run(self.scenario.clone().with_token(from)) {
             Ok(it) => it.verdict,
             Err(reason) => return Some(format!("Not tried: {reason}.")),
         };
@@ -61,14 +66,14 @@ impl Reruns<'_> {
             _ if verdict.first(ViolationKind::Oversell).is_some() => {
                 "still loses count of the stock".to_owned()
             }
-            _ if books.sold == 0 => format!("sells nothing, and the store refuses {refused}"),
+            _ if books.sold == 0 => format!("sells nothing, and {keeper} refuses {refused}"),
             (_, Some(reason)) => format!("is not judged: {reason}"),
             _ if books.fenced_off == 0 => {
                 "takes another course, which does not test the token".to_owned()
             }
-            _ => format!("oversells nothing: the store refuses {refused}"),
+            _ => format!("oversells nothing: {keeper} refuses {refused}"),
         };
-        Some(format!("With shop.token_from=store, this seed {result}."))
+        Some(format!("With {setting}, this seed {result}."))
     }
 
     /// Returns the faults that a failure does not need, and a sentence about the others.

@@ -7,13 +7,14 @@ use fencepost_faults::FaultClass;
 use fencepost_models::lean::Order as _;
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::Note;
+use fencepost_models::shop::RedisStock;
 use fencepost_scenario::story::{Ending, ending};
 
 use super::facts::{Kept, Loss};
 use super::{Run, is_late, rounded};
 use crate::judge::{Hold, HoldEnd, ViolationKind};
 use crate::owners::End;
-use crate::story::focus::{Turn, release_of, sender};
+use crate::story::focus::{Turn, is_second_piece, release_of, sender};
 use crate::story::steps::Tone;
 use crate::words::{capitalised, spaced};
 use crate::world::history::{Event, RecordId};
@@ -24,7 +25,7 @@ impl<'r> Run<'r> {
         if self.stall.is_some() {
             return self.kept().map(|it| self.why_kept(it));
         }
-        if let Some(cause) = self.without_lock() {
+        if let Some(cause) = self.lost_write().or_else(|| self.without_lock()) {
             return Some(cause);
         }
         let mut both = Vec::from_iter(
@@ -46,11 +47,12 @@ impl<'r> Run<'r> {
 
     /// Returns the sentence about the data, or else the words of the judge.
     pub fn effect(&self, has_cause: bool) -> Option<String> {
-        let violation = self.focus.violation?;
+        let violation = self.focus.violation.filter(|_| self.lost_write().is_none())?;
         let is_said = has_cause
             && matches!(violation.kind, ViolationKind::TwoHolders | ViolationKind::StuckLock);
-        let lost_update =
-            (violation.kind == ViolationKind::Oversell).then(|| self.lost_update()).flatten();
+        let lost_update = (violation.kind == ViolationKind::Oversell)
+            .then(|| self.lost_update().or_else(|| self.second_piece()))
+            .flatten();
         // Out of its place, the end of that text would read as the order of the two writes.
         let short = violation
             .detail
@@ -61,8 +63,17 @@ impl<'r> Run<'r> {
         })
     }
 
+    fn second_piece(&self) -> Option<String> {
+        let write = Some(self.focus.result).filter(|it| is_second_piece(self.history, *it))?;
+        let name = self.name(sender(self.history, write)?.0);
+        Some(format!(
+            "{name} sent the same order again, and each request took a piece. An atomic decrement does not \
+             recognise a retry, unless orders have ids (shop.order_id)."
+        ))
+    }
+
     fn lost_update(&self) -> Option<String> {
-        let write = self.focus.result;
+        let write = self.focus.lost_write.map_or(self.focus.result, |it| it.second.record);
         let (client, sent) = sender(self.history, write)?;
         let (name, at) = (self.name(client), self.at(write));
         let earlier = || self.history.notes().take_while(|it| it.0 < write);
@@ -76,7 +87,8 @@ impl<'r> Run<'r> {
         let is_served = |note: &Note| matches!(note, Note::StockServed { to, .. } if *to == client);
         let served = earlier().filter(|it| it.0 < sent && is_served(it.2)).last()?.0;
         let between = || earlier().filter(|it| it.0 > served);
-        if let Some((_, first, _)) = between().find(|it| order(it.2) == Some(own)) {
+        let is_own = |note: &Note| order(note) == Some(own) && own.1 != RedisStock::NO_ORDER;
+        if let Some((_, first, _)) = between().find(|it| is_own(it.2)) {
             return Some(format!(
                 "The store took the same order of {name} twice, at {} and at {at}.",
                 first.at

@@ -1,10 +1,13 @@
 //! Finds the event that the picture explains, and the turns of the clients that lead to it.
 
+use std::collections::BTreeMap;
+
 use fencepost_models::lean::VecMap;
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::{Name, Note};
+use fencepost_models::shop::RedisStock;
 
-use crate::judge::{Hold, HoldEnd, Level, Violation, ViolationKind};
+use crate::judge::{Hold, HoldEnd, Level, LostWrite, Violation, ViolationKind};
 use crate::scenario::Outcome;
 use crate::world::history::{Event, History, RecordId};
 
@@ -29,6 +32,8 @@ pub struct Focus<'o> {
     /// The first of the worst violations.
     pub violation: Option<&'o Violation>,
     pub turns: Vec<Turn>,
+    /// The two deductions of one item in Redis, if the result is an order for that item.
+    pub lost_write: Option<LostWrite>,
 }
 
 impl<'o> Focus<'o> {
@@ -39,7 +44,9 @@ impl<'o> Focus<'o> {
             let is_plain = matches!(it.kind, ViolationKind::Oversell | ViolationKind::TwoHolders);
             std::cmp::Reverse((Level::of([it.kind]), is_plain))
         });
-        let is_refusal = |it: &Note| matches!(it, Note::Fenced { .. } | Note::OrderRepeated { .. });
+        let is_refusal = |it: &Note| {
+            matches!(it, Note::Fenced { .. } | Note::OrderRepeated { .. } | Note::TurnedAway { .. })
+        };
         let refusal = history.notes().find(|it| is_refusal(it.2)).map(|it| it.0);
         let refusal = refusal.filter(|_| Level::of(verdict.kinds()) <= Level::Overlaps);
         let last = RecordId(history.records().len().saturating_sub(1) as u32);
@@ -65,7 +72,8 @@ impl<'o> Focus<'o> {
             }
         };
         let end = refusal.and_then(|_| all.first_sale(&turns)).map_or(result, |it| it.max(result));
-        Self { end, result, violation: violation.filter(|_| refusal.is_none()), turns }
+        let lost_write = LostWrite::behind(history, result);
+        Self { end, result, violation: violation.filter(|_| refusal.is_none()), turns, lost_write }
     }
 
     /// Returns the turn of the picture in which a client is at a record.
@@ -100,11 +108,40 @@ pub fn sender(history: &History, id: RecordId) -> Option<(NodeId, RecordId)> {
     | Note::StockWritten { from, .. }
     | Note::OrderRecorded { from, .. }
     | Note::OrderRepeated { from, .. }
+    | Note::TurnedAway { from, .. }
     | Note::Fenced { from, .. }) = history.note_of(record)?
     else {
         return None;
     };
     Some((*from, history.brought_by(record).map_or(id, |it| history.message(it).sent)))
+}
+
+/// Returns the order of a note, if the notes of that order are one turn even without a lock: those of its repeated
+/// requests, and those of Redis and of the store.
+pub fn order_of(history: &History, note: &Note) -> Option<u64> {
+    match *note {
+        Note::WriteTaken { order, .. }
+        | Note::OrderRepeated { order, .. }
+        | Note::TurnedAway { order, .. } => Some(order),
+        Note::StockWritten { order, .. } | Note::OrderRecorded { order, .. } => {
+            history.redis_stock().and(Some(order).filter(|it| *it != RedisStock::NO_ORDER))
+        }
+        _ => None,
+    }
+}
+
+/// Whether a note is about a repeated request that takes a second piece for its order.
+pub fn is_second_piece(history: &History, at: RecordId) -> bool {
+    let deduction = |note: &Note| match *note {
+        Note::WriteTaken { before, after, .. } | Note::StockWritten { before, after, .. }
+            if after < before =>
+        {
+            Some((note.kind(), order_of(history, note)?))
+        }
+        _ => None,
+    };
+    let own = history.record(at).and_then(|it| deduction(history.note_of(it)?));
+    own.is_some() && history.notes().take_while(|it| it.0 < at).any(|it| deduction(it.2) == own)
 }
 
 /// All turns of a run, in the order in which the clients have asked.
@@ -120,6 +157,7 @@ impl<'h> Turns<'h> {
         let mut turns = Self { history, all: Vec::new(), threads: 0 };
         // The current turn of each thread, and whether it has a lock.
         let mut open: VecMap<(NodeId, u32), (usize, bool)> = VecMap::new();
+        let mut of_order = BTreeMap::new();
         let mut deaths = history.deaths().peekable();
         for (id, record, note) in history.notes() {
             while let Some((_, death)) = deaths.next_if(|it| it.0 < id) {
@@ -129,7 +167,15 @@ impl<'h> Turns<'h> {
                 // A conditional update is a whole turn.
                 let is_reader = open.keys().any(|it| it.0 == client);
                 let place = turns.place(client, sent).filter(|_| is_reader);
-                let place = place.unwrap_or_else(|| turns.add((client, 0), sent, id));
+                let place = place.unwrap_or_else(|| {
+                    let mut new = || turns.add((client, 0), sent, id);
+                    let place = match order_of(history, note) {
+                        Some(order) => *of_order.entry(order).or_insert_with(new),
+                        None => new(),
+                    };
+                    turns.all[place].until = id;
+                    place
+                });
                 turns.all[place].began.get_or_insert(sent);
                 turns.all[place].ordered = Some(id);
                 continue;
@@ -206,6 +252,9 @@ impl<'h> Turns<'h> {
         if let Some(rival) = self.rival(&own, at) {
             return vec![rival, own];
         }
+        if is_second_piece(self.history, at) {
+            return vec![own];
+        }
         let others = || self.all.iter().filter(|it| **it != own);
         let is_between = |id: Option<RecordId>| own.began < id && id < Some(at);
         let writer = others().filter(|it| is_between(it.ordered)).min_by_key(|it| it.ordered);
@@ -227,6 +276,14 @@ impl<'h> Turns<'h> {
         let earlier = || self.history.notes().take_while(|it| it.0 < at);
         let turn_of =
             |(client, sent)| self.place(client, sent).map(|it| self.all[it]).filter(|it| it != own);
+        if let Some(LostWrite { first, second, .. }) = LostWrite::behind(self.history, at) {
+            let other =
+                [first, second].into_iter().find(|it| it.sale.is_some_and(|it| it != at))?;
+            return Some(Turn {
+                ordered: other.sale,
+                ..turn_of(sender(self.history, other.record)?)?
+            });
+        }
         match self.history.note_of(self.history.record(at)?)? {
             Note::WriteTaken { after: left, .. } => {
                 let is_same_piece =

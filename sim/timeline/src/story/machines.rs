@@ -114,6 +114,8 @@ pub struct Machines<'o> {
     /// The servers whose supervisor delays their restart: since when, and for how long.
     pub away: VecMap<NodeId, (SimTime, Duration)>,
     pub copies: Copies,
+    /// The stock on each Redis server that has had one.
+    pub stocks: VecMap<NodeId, Option<u64>>,
     /// The cuts that have begun and are not over.
     cuts: Vec<(FaultId, &'o Groups)>,
     /// `None` if tokens decide nothing in this run, and would only distract.
@@ -142,6 +144,7 @@ impl<'o> Machines<'o> {
             leases: VecMap::new(),
             away: VecMap::new(),
             copies: Copies::default(),
+            stocks: VecMap::new(),
             cuts: Vec::new(),
             tokens: (fencing != Fencing::Off || is_about_tokens).then(|| Tokens::of(history)),
         }
@@ -199,7 +202,15 @@ impl<'o> Machines<'o> {
         }
         match note {
             Note::WriteTaken { from, token, .. } => _ = self.bought.insert(*from, *token),
-            Note::Fenced { from, .. } => _ = self.refused.insert(*from),
+            Note::OrderRecorded { from, .. } if self.state.history().redis_stock().is_some() => {
+                self.bought.insert(*from, None);
+            }
+            Note::StockHeld { stock, .. } if stock.is_some() || self.stocks.contains_key(&node) => {
+                self.stocks.insert(node, *stock);
+            }
+            Note::Fenced { from, .. } | Note::TurnedAway { from, .. } => {
+                _ = self.refused.insert(*from)
+            }
             Note::Acquired { .. } | Note::StockSeen { .. } => _ = self.refused.remove(&node),
             _ => {}
         }

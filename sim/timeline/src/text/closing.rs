@@ -10,7 +10,7 @@ use fencepost_models::note::Note;
 use unicode_width::UnicodeWidthStr;
 
 use crate::describe::Glyph;
-use crate::evidence::{Untested, good_news};
+use crate::evidence::{MISSING, Untested, good_news, lacks_pieces};
 use crate::judge::{Books, Level, Violation};
 use crate::paint::Styled as _;
 use crate::paint::{Painter, label, verdict_style};
@@ -109,9 +109,12 @@ fn result<W: Write>(
 ) -> Result<Level, fmt::Error> {
     let (is_expected, level) =
         (scenario.is_met_by(&outcome.verdict), crate::evidence::level_of(scenario, outcome));
-    let Books { sold, fenced_off, .. } = outcome.verdict.books;
+    let books @ &Books { sold, fenced_off, .. } = &outcome.verdict.books;
     let found = match words::kinds(&outcome.verdict.kinds()) {
         none if none.is_empty() => crate::evidence::no_violation(outcome).to_owned(),
+        kinds if level == Level::Overlaps && (lacks_pieces(books) || books.awaits_sale()) => {
+            format!("{}; violated: {kinds}", crate::evidence::no_violation(outcome))
+        }
         // Books without an order balance in any case.
         kinds if level == Level::Overlaps && sold > 0 => {
             format!("{}; violated: {kinds}", good_news(fenced_off))
@@ -130,6 +133,7 @@ fn result<W: Write>(
         untested => untested.map(|untested| why_untested(scenario, untested)),
     };
     let (remark, style) = (remark.unwrap_or_default(), verdict_style(level, is_expected));
+    let remark = if found == MISSING { remark.replacen(", but", ", and", 1) } else { remark };
     painter.paragraph(&label("result"), style, &format!("{found}{expectation}{remark}"))?;
     Ok(level)
 }
@@ -209,6 +213,12 @@ pub fn books_line(outcome: &Outcome) -> String {
         0 => String::new(),
         pieces => format!(", {} neither left nor sold", words::count(pieces, "piece", "pieces")),
     };
+    let under_way = match books.redis.map_or(0, |it| it.under_way) {
+        0 => String::new(),
+        pieces => {
+            format!(", {} deducted for an order under way", words::count(pieces, "piece", "pieces"))
+        }
+    };
     let doubled = match books.doubled {
         0 => String::new(),
         orders => {
@@ -216,8 +226,12 @@ pub fn books_line(outcome: &Outcome) -> String {
             format!("; {orders} for what had been ordered already")
         }
     };
+    let turned_away = match books.redis.map_or(0, |it| it.turned_away) {
+        0 => String::new(),
+        orders => format!("; {} refused by the store", words::count(orders, "order", "orders")),
+    };
     format!(
-        "stock {}, {} left, {} sold: {} oversold{missing}{doubled}; {} fenced off",
+        "stock {}, {} left, {} sold: {} oversold{missing}{under_way}{doubled}{turned_away}; {} fenced off",
         books.initial,
         books.remaining,
         books.sold,

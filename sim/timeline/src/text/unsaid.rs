@@ -150,6 +150,8 @@ fn unit_of_note(note: &Note) -> Option<Unit> {
         Note::Releasing { .. } => (62, "release", "releases"),
         Note::Released { .. } => (63, "answer to a release", "answers to releases"),
         Note::StockInitial { .. } => (22, "opening", "openings"),
+        Note::StockHeld { .. } => (65, "change of the stock", "changes of the stock"),
+        Note::TurnedAway { .. } => (12, "order refused", "orders refused"),
         Note::StockServed { .. } => (64, "read served", "reads served"),
         Note::StockSeen { .. } => (65, "stock read", "stock reads"),
         Note::Sharing { .. } => (62, "shared grant", "shared grants"),

@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use fencepost_core::machine::NodeId;
 use fencepost_core::note::Note;
 
-use crate::history::{History, RecordId};
+use crate::Role;
+use crate::history::{History, Record, RecordId};
 
 /// The stock and the orders of a run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -21,16 +22,32 @@ pub struct Books {
     pub doubled: u64,
     /// The number of requests that the store refused because of their fencing token.
     pub fenced_off: u64,
+    #[doc(hidden)]
+    pub redis: Option<RedisBooks>,
+}
+
+/// What no sum shows of a stock in Redis.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct RedisBooks {
+    pub oversold: u64,
+    pub missing: u64,
+    /// The number of deducted pieces whose buyers can still record their orders.
+    pub under_way: u64,
+    /// The number of orders that Redis accepted and the store refused.
+    pub turned_away: u64,
+    /// Whether the run has ended before a sale could show a lost write.
+    pub awaits_sale: bool,
 }
 
 impl Books {
     /// Computes the books at the end of a history.
     pub fn of(history: &History) -> Self {
         let mut ledger = Ledger::default();
-        for (id, _, note) in history.notes() {
+        for (id, _, note) in history.notes().filter(|it| !is_deduction(history, it.1, it.2)) {
             ledger.enter(id, note);
         }
-        ledger.books
+        super::redis_stock::books(history, ledger.books)
     }
 
     /// Returns `sold + remaining - initial`. The result is positive if more pieces were sold or are
@@ -40,15 +57,35 @@ impl Books {
         self.sold as i128 + self.remaining as i128 - self.initial as i128
     }
 
-    /// Returns the number of pieces that were sold or are still on offer but never existed.
+    /// Returns the number of pieces that were sold or are still on offer but never existed. With a stock in Redis,
+    /// it is the number of orders whose piece an earlier order has.
     pub const fn oversold(&self) -> u64 {
-        self.sold.saturating_add(self.remaining).saturating_sub(self.initial)
+        match self.redis {
+            Some(redis) => redis.oversold,
+            None => self.sold.saturating_add(self.remaining).saturating_sub(self.initial),
+        }
     }
 
     /// Returns the number of pieces that are neither left nor sold.
     pub const fn missing(&self) -> u64 {
-        self.initial.saturating_sub(self.sold.saturating_add(self.remaining))
+        match self.redis {
+            Some(redis) => redis.missing,
+            None => self.initial.saturating_sub(self.sold.saturating_add(self.remaining)),
+        }
     }
+
+    /// Whether the run has ended before a sale could show that Redis has lost a write.
+    #[doc(hidden)]
+    pub const fn awaits_sale(&self) -> bool {
+        matches!(self.redis, Some(RedisBooks { awaits_sale: true, .. }))
+    }
+}
+
+/// Whether a note is about a change of the stock in Redis, which is not in the store's books.
+pub fn is_deduction(history: &History, record: &Record, note: &Note) -> bool {
+    matches!(note, Note::StockWritten { .. })
+        && history.redis_stock().is_some()
+        && history.role(record.node) != Some(Role::Store)
 }
 
 /// Books that are updated note by note, and the orders that only one of two stores has.

@@ -90,7 +90,7 @@ fn is_answer(history: &History, record: &Record) -> bool {
 }
 
 /// When the request was sent that a store wrote something down about.
-fn sent(history: &History, record: RecordId) -> RecordId {
+pub fn sent(history: &History, record: RecordId) -> RecordId {
     let cause = history.record(record).and_then(|record| record.cause);
     cause.and_then(|cause| sent_by(history, cause)).unwrap_or(record)
 }

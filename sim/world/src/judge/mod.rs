@@ -19,6 +19,7 @@ mod listen;
 mod lost_lock;
 mod no_progress;
 mod oversell;
+mod redis_stock;
 mod stale_write;
 mod stuck_lock;
 #[doc(hidden)]
@@ -37,6 +38,8 @@ use fencepost_core::machine::NodeId;
 use fencepost_core::note::{Name, Note};
 
 pub use self::books::Books;
+#[doc(hidden)]
+pub use self::books::RedisBooks;
 use self::deadlock::Deadlock;
 use self::holds::Beliefs;
 pub use self::holds::{Hold, HoldEnd, holds};
@@ -47,6 +50,9 @@ pub use self::level::Level;
 use self::listen::{Listener, replay};
 use self::no_progress::NoProgress;
 use self::oversell::Oversell;
+use self::redis_stock::Items;
+#[doc(hidden)]
+pub use self::redis_stock::{Deduction, Loss, LostWrite};
 use self::stale_write::StaleWrite;
 use self::stuck_lock::StuckLock;
 use self::too_many_holders::TooManyHolders;
@@ -101,6 +107,7 @@ struct Checks<'h> {
     two_holders: TwoHolders,
     too_many_holders: TooManyHolders,
     oversell: Oversell,
+    items: Option<Items<'h>>,
     no_progress: NoProgress,
     stale_write: StaleWrite,
     stuck_lock: StuckLock<'h>,
@@ -116,6 +123,9 @@ impl<'h> Listener<'h> for Checks<'h> {
     // Once for each note: the call alone would cost as much as most of them do.
     #[inline(always)]
     fn noted(&mut self, id: RecordId, record: &'h Record, note: &'h Note) {
+        if let Some(items) = &mut self.items {
+            self.violations.extend(items.enter(id, record, note));
+        }
         match note {
             Note::Acquiring { lock, thread } => self.wait(record, lock, *thread),
             Note::GaveUp { lock, thread } => self.give_up(record, lock, *thread),
@@ -167,6 +177,7 @@ impl<'h> Checks<'h> {
             two_holders: TwoHolders::default(),
             too_many_holders: TooManyHolders::default(),
             oversell: Oversell::default(),
+            items: Items::new(history),
             no_progress: NoProgress::default(),
             stale_write: StaleWrite::default(),
             stuck_lock: StuckLock::new(history, settings),
@@ -232,7 +243,11 @@ impl<'h> Checks<'h> {
     fn write(&mut self, id: RecordId, record: &Record, note: &Note) {
         self.no_progress.write(note);
         let (history, holds) = (self.history, &self.beliefs.holds);
-        self.violations.extend(self.oversell.write(history, id, record, note));
+        match history.redis_stock() {
+            _ if books::is_deduction(history, record, note) => {}
+            Some(stock) if !stock.is_filter => self.oversell.enter(id, note),
+            _ => self.violations.extend(self.oversell.write(history, id, record, note)),
+        }
         self.violations.extend(self.stale_write.write(history, holds, id, record, note));
     }
 
@@ -259,13 +274,18 @@ impl<'h> Checks<'h> {
                 settings.locks.quorum(),
             ));
         }
-        let left = self.oversell.left_behind(self.history);
+        // The store of a shop whose stock is only in Redis has half of every order.
+        let has_halves = self.history.redis_stock().is_none_or(|it| it.is_filter);
+        let left = if has_halves { self.oversell.left_behind(self.history) } else { Vec::new() };
         violations.extend(torn_read::check(self.history, &self.reads, &left));
         let (never_whole, books) = self.oversell.close(self.history, &left);
         violations.extend(never_whole);
+        violations.extend(self.items.iter().flat_map(Items::taken_twice));
+        let books = self.items.as_ref().map_or(books, |it| it.books(books));
         let mut unjudged = Vec::new();
         if books.initial > 0 && violations.iter().all(|it| it.kind != ViolationKind::Oversell) {
-            let reason = unfinished::unjudged(self.history);
+            let reason = self.items.as_ref().and_then(Items::unjudged);
+            let reason = reason.or_else(|| unfinished::unjudged(self.history));
             unjudged.extend(reason.map(|it| Unjudged::new(ViolationKind::Oversell, it)));
         }
         match self.no_progress.close(&books, &self.stuck_lock) {

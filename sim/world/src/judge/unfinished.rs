@@ -26,6 +26,10 @@ pub struct StaleOrder {
 /// Returns the stale orders at the end of a run.
 pub fn stale_orders(history: &History) -> Vec<StaleOrder> {
     let mut orders = Orders::default();
+    // A store that decides each sale takes no stale value.
+    if history.redis_stock().is_some_and(|it| it.is_filter) {
+        return Vec::new();
+    }
     replay(history, &mut orders);
     let open = orders.open.iter().filter(|it| it.is_stale);
     let mut stale =
@@ -47,8 +51,11 @@ pub(super) fn unjudged(history: &History) -> Option<String> {
 
 /// Returns the writes from this record on that have neither arrived nor been lost.
 fn writes_under_way(history: &History, first: RecordId) -> Vec<MessageId> {
-    let is_write =
-        |id| matches!(history.message(id).message, Message::Shop(ShopRequest::Write { .. }));
+    let is_write = |id| {
+        let message = &history.message(id).message;
+        !matches!(message, Message::Other(_))
+            && matches!(history.shop_request(message), Some(ShopRequest::Write { .. }))
+    };
     let mut writes = Vec::new();
     for record in history.records().iter().skip(first.0 as usize) {
         match record.event {

@@ -40,7 +40,6 @@ pub use self::renewal::Renewal;
 #[doc(hidden)]
 pub use self::renewal::{EXTEND_OR_SET, Renewed};
 use crate::model::client::{Address, Client, ClientSettings, Discovery, Script};
-use crate::model::resp::Reply;
 use crate::note::Name;
 use crate::process::Host;
 
@@ -181,19 +180,8 @@ impl Contender {
         self.value = random_value(&self.host);
     }
 
-    /// Whether [`RedisLockSettings::wait_replicas`] replicas have the last write. It can still be
-    /// lost: another replica may become the master, and a restart empties the memory. Source:
-    /// redis.io, `WAIT`, "Consistency and WAIT".
     async fn is_replicated(&mut self) -> bool {
-        let wanted = self.settings.wait_replicas;
-        if wanted == 0 {
-            return true;
-        }
-        let timeout_ms = self.settings.wait_timeout.as_millis().to_string();
-        let words = ["WAIT".to_owned(), wanted.to_string(), timeout_ms].map(Bytes::from);
-        // On another connection nothing has been written, and every replica has that.
-        let reply = self.client.call_on_same(words.into()).await;
-        matches!(reply, Ok(Reply::Int(replicas)) if replicas >= i64::from(wanted))
+        self.client.is_replicated(self.settings.wait_replicas, self.settings.wait_timeout).await
     }
 
     fn between_tries(&self) -> RangeInclusive<Duration> {

@@ -10,6 +10,7 @@ use super::*;
 use crate::locks::testing::Bench;
 use crate::locks::{Guarded, Lock};
 use crate::machine::NodeId;
+use crate::model::resp::Reply;
 use crate::note::{Note, ReleaseOutcome};
 use crate::time::Mono;
 

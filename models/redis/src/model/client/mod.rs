@@ -297,6 +297,19 @@ impl Client {
         }
     }
 
+    /// Whether so many replicas have the last write. It can still be lost: another replica may become the master, and a
+    /// restart empties the memory. Source: redis.io, `WAIT`, "Consistency and WAIT".
+    pub(crate) async fn is_replicated(&mut self, wanted: u32, timeout: Duration) -> bool {
+        if wanted == 0 {
+            return true;
+        }
+        let timeout_ms = timeout.as_millis().to_string();
+        let words = ["WAIT".to_owned(), wanted.to_string(), timeout_ms].map(Bytes::from);
+        // On another connection nothing has been written, and every replica has that.
+        let reply = self.call_on_same(words.into()).await;
+        matches!(reply, Ok(Reply::Int(replicas)) if replicas >= i64::from(wanted))
+    }
+
     /// Runs a script by its digest, and sends its source if the server does not know it.
     ///
     /// The script objects of redis-py and Jedis do the same.

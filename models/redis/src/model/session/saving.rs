@@ -82,10 +82,14 @@ impl Sessions {
     ///
     /// Source: `db.c`, `flushAllDataAndResetRDB`.
     pub(super) fn save_if_flushed(&mut self, engine: &mut Engine) {
-        if std::mem::take(&mut engine.data.is_all_flushed)
-            && self.snapshots.as_ref().is_some_and(|it| it.points != SavePoints::NONE)
-        {
-            self.save(Writer::Thread, engine);
+        if std::mem::take(&mut engine.data.is_all_flushed) {
+            self.save_if_configured(Writer::Thread, engine);
+        }
+    }
+
+    pub(in crate::model) fn save_if_configured(&mut self, writer: Writer, engine: &mut Engine) {
+        if self.snapshots.as_ref().is_some_and(|it| it.points != SavePoints::NONE) {
+            self.save(writer, engine);
         }
     }
 

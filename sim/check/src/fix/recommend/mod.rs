@@ -56,7 +56,8 @@ pub struct Recommendation {
     #[serde(skip)]
     pub(crate) is_confirmed: bool,
     #[serde(skip)]
-    pub(crate) has_token_of_store: bool,
+    /// Whether the store protects the data under any lock.
+    pub(crate) is_protected_by_store: bool,
     #[serde(skip)]
     pub(crate) after: Box<CheckReport>,
     /// A longer lease in the place of a token, with the faults that still lose data.
@@ -315,7 +316,7 @@ impl Check {
                     .iter()
                     .all(|it| !cure.replaces_lock() && (it.changes_lease || !cure.changes_lease));
                 let is_set = |key| set.cures.iter().any(|it| it.keys().any(|it| it == key));
-                (cure.question.scenario.lock.is_lock() || cure.adds_version())
+                (cure.question.scenario.uses_servers() || cure.adds_version())
                     && !set.replaces_lock()
                     && is_in_order
                     && !(cure.protects && set.cures.iter().any(|it| it.protects))
@@ -407,7 +408,8 @@ impl Check {
                 .collect(),
             replaces_lock: best.replaces_lock(),
             is_confirmed: best.searched == Some(Depth::Whole),
-            has_token_of_store: best.question.scenario.store_issues_tokens(),
+            is_protected_by_store: best.question.scenario.store_issues_tokens()
+                || best.question.scenario.redis_stock().is_some_and(|it| it.is_filter),
             after: Box::new(after),
             second_choice: None,
             is_version_enough: false,
@@ -424,7 +426,9 @@ fn can_repeat_token(fenced: &Question, memory: &Memory, watch: &Watch) -> bool {
         let longer = all.iter().find(|it| it.changes_lease && !it.replaces_lock())?;
         repeats_token(&longer.question, &Memory::default(), watch)
     };
-    let is_of_lock = !fenced.scenario.store_issues_tokens() && !fenced.scenario.lock.has_stock();
+    let it = &fenced.scenario;
+    let is_of_lock =
+        !it.store_issues_tokens() && !it.lock.has_stock() && it.redis_stock().is_none();
     is_of_lock && repeats_token(fenced, memory, watch).or_else(under_longer_lease).unwrap_or(true)
 }
 

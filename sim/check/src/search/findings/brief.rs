@@ -10,6 +10,7 @@ use fencepost_world::judge::Level;
 use rayon::prelude::*;
 
 use super::Search;
+use crate::answer::cause::BRINGS_BACK;
 use crate::search::runner::{Runner, Watch};
 use crate::search::subject::Simulated;
 
@@ -29,7 +30,10 @@ impl Search<'_> {
         let first = Search { assumed: &assumed, ..self.clone() };
         let restart_loses_data = self.holds.par_iter().any(|hold| {
             let cases = first.at(*hold, &[], subject, runs).cases;
-            cases.iter().any(|it| it.name == KILLED.name && it.level == Level::LosesData)
+            let mut losses =
+                cases.iter().filter(|it| it.name == KILLED.name && it.level == Level::LosesData);
+            // With a stock in Redis, a lost write comes before any other cause.
+            losses.any(|it| self.base.redis_stock().is_none() || it.summary.ends_with(BRINGS_BACK))
         });
         let mut rows = self.assumed.for_search().rows(subject.facts());
         rows.retain(|it| {

@@ -56,6 +56,7 @@ pub struct Findings {
     /// The kinds of violations that are known to happen within the user's limits.
     pub kinds: Vec<ViolationKind>,
     pub protection: Protection,
+    pub missing: crate::answer::missing::Missing,
 }
 
 impl Findings {
@@ -233,6 +234,7 @@ impl<'s> Search<'s> {
         }
         watch.count_events(all.events);
         all.protection = Protection::of(&self.base, &all.kinds, runner.has_refused());
+        all.missing = runner.missing();
         all
     }
 
@@ -359,7 +361,7 @@ impl<'s> Search<'s> {
 pub fn off_the_first_node(scenario: &Scenario) -> Scenario {
     let is_on_first = |it: &Scenario| match &it.backend {
         Some(backend) if backend.behaviour().is_sharded => {
-            backend.grantors(it.lock.key()).first() == backend.server_names().first()
+            backend.grantors(it.key().as_ref()).first() == backend.server_names().first()
         }
         _ => false,
     };

@@ -5,16 +5,19 @@ use std::time::Duration;
 use super::{BuyerSettings, LeaseCheck, ShopAddress};
 use crate::note::{Note, ReleaseOutcome};
 use crate::process::Host;
-use crate::shop::Database;
 use crate::shop::client::Client;
 use crate::shop::lock_use::{Commit, LockUse, TokenFrom};
 use crate::shop::protocol::{Orders, ShopReply, ShopRequest};
+use crate::shop::{Database, StockPlace};
 use crate::time::Mono;
 
 /// How long a buyer waits after an order without an answer. The wait doubles with each further one, up to the
 /// limit. Source: gRPC, `doc/connection-backoff.md`, the values of the C implementation.
 const BACKOFF: Duration = Duration::from_secs(1);
 const BACKOFF_MAX: Duration = Duration::from_secs(120);
+
+/// Redis can offer a sold item again, so customers keep coming to a shop that is sold out. This is the time between two.
+const NEXT_CUSTOMER: Duration = Duration::from_secs(2);
 
 /// What came of one order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -47,6 +50,9 @@ pub struct Shop {
     hold: Option<(Duration, Duration)>,
     pub store: Client,
     pub orders: Client,
+    stock_in: StockPlace,
+    /// The connection to the stock, if Redis has it.
+    redis: Option<Database>,
     /// How many orders there have been.
     count: u64,
     /// The present order has been sent, in whole or in part.
@@ -73,6 +79,8 @@ impl Shop {
             hold: lock_use.hold,
             store,
             orders,
+            stock_in: lock_use.stock_in,
+            redis: None,
             count: 0,
             is_placing: false,
             backoff: BACKOFF,
@@ -81,6 +89,9 @@ impl Shop {
 
     /// Lets the buyer use the connection of its lock for the stock, if the lock offers it.
     pub fn through(mut self, database: Option<Database>) -> Self {
+        if self.stock_in != StockPlace::Store {
+            return Self { redis: database, ..self };
+        }
         if self.settings.orders == Orders::WithStock {
             self.orders.database.clone_from(&database);
         }
@@ -112,6 +123,9 @@ impl Shop {
     /// twice as long: the store may be down.
     pub async fn browse(&mut self, outcome: Outcome) {
         self.host.work(self.settings.browse.0..=self.settings.browse.1).await;
+        if outcome == Outcome::SoldOut {
+            self.host.sleep(NEXT_CUSTOMER).await;
+        }
         if outcome != Outcome::Unknown {
             self.backoff = BACKOFF;
             return;
@@ -145,10 +159,17 @@ impl Shop {
             let claimed = self.store.claim().await.ok_or(Outcome::Unknown)?;
             return Ok((claimed.stock, Some(claimed.token)));
         }
-        match self.store.ask(ShopRequest::Read { token }).await {
+        match self.ask_stock(ShopRequest::Read { token }).await {
             Some(ShopReply::Stock { stock }) => Ok((stock, token)),
             Some(ShopReply::Fenced { mark }) => Err(Outcome::Refused { mark }),
             _ => Err(Outcome::Unknown),
+        }
+    }
+
+    async fn ask_stock(&mut self, request: ShopRequest) -> Option<ShopReply> {
+        match &self.redis {
+            Some(redis) => redis.0.ask(request).await,
+            None => self.store.ask(request).await,
         }
     }
 
@@ -181,13 +202,16 @@ impl Shop {
             }
             self.work().await;
         }
-        match self.store.ask(write).await {
-            Some(ShopReply::Taken | ShopReply::TakenBefore) => {}
-            Some(ShopReply::SoldOut) => return Outcome::SoldOut,
-            Some(ShopReply::Fenced { mark }) => return Outcome::Refused { mark },
-            _ => return Outcome::Unknown,
+        if let Some(failed) = failure(self.ask_stock(write).await) {
+            return failed;
         }
-        if orders == Orders::AfterStock {
+        if self.stock_in == StockPlace::RedisAndStore {
+            self.work().await;
+            if let Some(failed) = failure(self.store.ask(ShopRequest::Take { order }).await) {
+                return failed;
+            }
+        }
+        if orders == Orders::AfterStock || self.stock_in == StockPlace::Redis {
             self.work().await;
             if !self.record(order).await {
                 return Outcome::Unknown;
@@ -232,7 +256,17 @@ impl Shop {
             Outcome::LeaseOver | Outcome::LockLost | Outcome::NoLock => {}
             Outcome::Uncommitted { .. } | Outcome::Read => {}
         }
-        outcome == Outcome::SoldOut
+        outcome == Outcome::SoldOut && self.stock_in == StockPlace::Store
+    }
+}
+
+/// Returns what comes of an order, unless this reply confirms its change of the stock.
+const fn failure(reply: Option<ShopReply>) -> Option<Outcome> {
+    match reply {
+        Some(ShopReply::Taken | ShopReply::TakenBefore) => None,
+        Some(ShopReply::SoldOut) => Some(Outcome::SoldOut),
+        Some(ShopReply::Fenced { mark }) => Some(Outcome::Refused { mark }),
+        _ => Some(Outcome::Unknown),
     }
 }
 

@@ -6,6 +6,7 @@ use super::section::{hold, without_lock};
 use super::{BuyerSettings, ShopAddress};
 use crate::locks::{Guarded, Held, Lock};
 use crate::process::Host;
+use crate::shop::StockPlace;
 use crate::shop::lock_use::{LockUse, WithoutLock};
 
 /// The locks of one buyer.
@@ -29,12 +30,13 @@ pub async fn buy_with_two<L: Lock>(
     lock_use: LockUse,
 ) {
     let TwoLocks { stock, second, second_first } = locks;
+    let redis = stock.database().filter(|_| lock_use.stock_in != StockPlace::Store);
     let mut locks = Both {
         stock: Guarded::new(host.clone(), stock),
         second: Guarded::new(host.clone(), second),
         second_first,
     };
-    let mut shop = Shop::new(host, shop, settings, &lock_use);
+    let mut shop = Shop::new(host, shop, settings, &lock_use).through(redis);
     loop {
         let order = shop.next_order();
         let outcome = match locks.acquire(&shop, &lock_use).await {

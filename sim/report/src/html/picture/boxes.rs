@@ -181,7 +181,19 @@ fn server(machines: &Machines<'_>, node: NodeId, now: SimTime) -> Content {
     let role = old.to_owned() + rank.map_or("lock server", Rank::word);
     let is_leading = matches!(rank, Some(Rank::Master | Rank::Leader));
     let kind = if is_leading { Kind::Leading } else { Kind::Server };
+    let stock = machines.stocks.get(&node).filter(|_| !state.is_down(node));
+    let stock = stock.map(|it| it.map_or("no stock".to_owned(), |it| format!("stock: {it}")));
     let mut content = Content { role, kind, ..machine(machines, node) };
+    if state.roles.locks.is_empty() && state.history().redis_stock().is_some() {
+        let role = rank.map_or("Redis".to_owned(), |_| content.role);
+        return Content { role, state: [stock.unwrap_or_default(), String::new()], ..content };
+    }
+    // Both lines below are for the lock.
+    content.role = match (stock, rank) {
+        (Some(stock), Some(_)) => format!("{}, {stock}", content.role),
+        (Some(stock), None) => stock,
+        (None, _) => content.role,
+    };
     let line = |lock: &Name| {
         let owner = state.owners.owner(machines.grants_of_lock(node, lock).first()?)?;
         let lock = lock.to_string();
@@ -306,7 +318,12 @@ fn client(machines: &Machines<'_>, node: NodeId, place: usize) -> Content {
 fn store(machines: &Machines<'_>) -> Option<Content> {
     let (stock, sold) = (machines.state.stock?, machines.state.sold);
     let had = machines.outcome.verdict.books.initial;
+    let redis = machines.state.history().redis_stock();
+    let has_stock = redis.is_none_or(|it| it.is_filter);
     let role = match (machines.fencing, machines.token(machines.highest)) {
+        _ if redis.is_some() => {
+            if has_stock { "decides each sale" } else { "keeps the orders" }.to_owned()
+        }
         (Fencing::Off, _) => "keeps the stock".to_owned(),
         _ if machines.state.history().has_versions() => {
             format!("version {}", machines.highest.unwrap_or_default())
@@ -319,9 +336,12 @@ fn store(machines: &Machines<'_>) -> Option<Content> {
         name: "store".to_owned(),
         kind: Kind::Store,
         role,
-        has_token: machines.fencing != Fencing::Off,
-        state: [format!("{stock} left"), format!("{sold} sold, of {had}")],
-        is_wrong: stock.saturating_add(sold) > had,
+        has_token: machines.fencing != Fencing::Off && redis.is_none(),
+        state: match has_stock {
+            true => [format!("{stock} left"), format!("{sold} sold, of {had}")],
+            false => [format!("{sold} sold, of {had}"), String::new()],
+        },
+        is_wrong: stock.saturating_add(sold) > had && (has_stock || sold > had),
         ..node.unwrap_or_default()
     })
 }

@@ -1,10 +1,14 @@
 //! `[lock]`: how the buyers lock.
 
-use fencepost_faults::toml::{Keys, Maybe, Row, Table, Time, Value, string, written};
-use fencepost_models::shop::LockUse;
+use fencepost_faults::toml::{
+    Keys, Maybe, OneOf, Row, Table, Time, Value, same_name, string, written,
+};
+use fencepost_models::shop::{LockUse, Orders};
+use fencepost_redis::recipes::set_nx::MAX_REPLICAS;
 
 use crate::keys::ZERO;
-use crate::scenario::{Backend, Recipe};
+use crate::scenario::redis_stock::{NEEDS_ONE_MASTER, NO_SINGLE_COPY, SAME_LOSS};
+use crate::scenario::{Backend, Recipe, Scenario, StockPlace};
 
 /// The keys of a recipe, and those that several have. These can stand beside recipes for which they do nothing, so that
 /// two scenarios can differ in a single word.
@@ -14,6 +18,43 @@ fn keys(keys: &mut Keys<'_, '_>, recipe: &mut Recipe, lock_use: &mut LockUse) {
     let limit = "how long a buyer waits for the lock before it gives up; without this key, for ever; \
          `0s` asks once, if the library can";
     keys.key("try_for", limit, Maybe(Time::from(ZERO)), &mut lock_use.try_for);
+    // A scenario that Rust code has changed can have a stock in Redis beside any lock. Its file has to say so.
+    if recipe.can_keep_stock_in_redis() || lock_use.stock_in != StockPlace::Store {
+        let place = "where the stock is; with `redis`, the store only records the orders; with \
+                     `redis-and-store`, a conditional `UPDATE` in the store decides each sale too";
+        keys.key("stock_in", place, OneOf("place", StockPlace::ALL), &mut lock_use.stock_in);
+    }
+    if recipe.can_keep_stock_in_redis() && !recipe.has_wait_replicas() {
+        let replicas =
+            "how many replicas have to acknowledge a deduction in Redis within 1 s (`WAIT`)";
+        keys.key("wait_replicas", replicas, 0..=MAX_REPLICAS, &mut lock_use.wait_replicas);
+    }
+}
+
+/// Returns the key `stock_in`, if it asks for a stock in Redis.
+fn stock_in_redis<'a>(lock: &Value<'a>) -> Option<Value<'a>> {
+    let value = lock.table()?.get("stock_in")?;
+    let places = [StockPlace::Redis, StockPlace::RedisAndStore].map(StockPlace::as_str);
+    same_name(value.as_str()?, places).map(|_| value)
+}
+
+fn refuse_stock(value: &Value<'_>, why: &str) {
+    let message = format!("the stock cannot be in Redis: {why}");
+    value.problem(message, "expected `store`, or other settings", Some(SAME_LOSS.to_owned()));
+}
+
+/// Reports the settings of a whole scenario that rule out its stock in Redis.
+pub(super) fn check_stock(root: &mut Table<'_>, scenario: &Scenario) {
+    let Some(value) = root.get("lock").as_ref().and_then(stock_in_redis) else { return };
+    let orders = root.get("shop").filter(Value::is_table).and_then(|it| it.table()?.get("orders"));
+    let is_with_stock = orders.is_some()
+        && scenario.shop.buyer.orders == Orders::WithStock
+        && scenario.shop.lock_use.stock_in == StockPlace::Redis;
+    let of_orders =
+        is_with_stock.then_some("the orders go to the store, so `orders` cannot be `with-stock`");
+    if let Some(why) = scenario.why_no_stock_in_redis().or(of_orders) {
+        refuse_stock(&value, why);
+    }
 }
 
 /// `own` is the recipe that the name `own` stands for.
@@ -22,12 +63,18 @@ pub(super) fn read_lock<'a>(
     own: Option<&Recipe>,
     lock_use: &mut LockUse,
 ) -> Option<(Value<'a>, Recipe)> {
-    let mut table = root.required("lock", "lock.recipe = \"set-nx\"")?.table()?;
+    let section = root.required("lock", "lock.recipe = \"set-nx\"")?;
+    let mut table = section.table()?;
     let value = table.required("recipe", "recipe = \"set-nx\"")?;
     let own = own.filter(|recipe| matches!(recipe, Recipe::Own(_))).cloned();
     let recipes = Recipe::list().iter().cloned().chain(own);
     let recipes: Vec<_> = recipes.map(|recipe| (recipe.as_str(), recipe)).collect();
     let mut recipe = value.one_of("recipe", &recipes)?;
+    if let Some(value) = stock_in_redis(&section).filter(|_| !recipe.can_keep_stock_in_redis()) {
+        let on_majority = recipe.backends().iter().any(Backend::is_majority);
+        refuse_stock(&value, if on_majority { NO_SINGLE_COPY } else { NEEDS_ONE_MASTER });
+        return None;
+    }
     keys(&mut Keys::reading(&mut table), &mut recipe, lock_use);
     recipe.check(&mut table);
     check_try_for(&recipe, lock_use, &mut table);

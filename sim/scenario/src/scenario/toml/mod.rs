@@ -282,6 +282,9 @@ fn read(mut root: Table<'_>, code: Option<&Scenario>, others: &[String]) -> Scen
         if let Err(failure) = scenario.lock.check_fit(scenario.backend.as_ref()) {
             value.problem(failure.to_string(), "expected other keys in [lock] or [backend]", None);
         }
+        if backend.is_some() {
+            lock::check_stock(&mut root, &scenario);
+        }
         if let Err(failure) = scenario.check_version() {
             value.problem(failure.to_string(), "expected another `version` in [backend]", None);
         }

@@ -4,7 +4,7 @@ use fencepost_models::machine::NodeId;
 use fencepost_models::note::{Note, ReleaseOutcome};
 use fencepost_models::shop::Fencing;
 
-use super::super::focus::{Turn, sender};
+use super::super::focus::{Turn, is_second_piece, sender};
 use super::super::machines::Rank;
 use super::{Fate, Need, Spot, Teller, Tone, arrow, arrows_to};
 use crate::describe::{Glyph, View as _};
@@ -89,7 +89,13 @@ impl Teller<'_, '_> {
             }
             Note::StockSeen { stock, .. } => {
                 let is_last = turn.ordered.is_none_or(|it| id < it);
-                let mut text = format!("{name} reads the stock: {stock} left");
+                let server =
+                    self.machines.state.brought_by(self.record).map_or(client, |it| it.from);
+                let (keeper, spot) = self.keeper(server);
+                let mut text = match spot {
+                    Spot::Store => format!("{name} reads the stock: {stock} left"),
+                    Spot::Node(_) => format!("{name} reads a stock of {stock} on {keeper}"),
+                };
                 let mut label = format!("{stock} left");
                 let has_claimed = self.machines.state.history().lock_token(Some(0)).is_none();
                 if let Some(token) =
@@ -103,7 +109,7 @@ impl Teller<'_, '_> {
                     label += &format!(", {} {token}", history.token_word());
                 }
                 let step = self.add(Need::Cause, &text);
-                step.arrows.push(arrow(Spot::Store, Spot::Node(client), &label, Fate::Arrives));
+                step.arrows.push(arrow(spot, Spot::Node(client), &label, Fate::Arrives));
                 step.topic = Some((if is_last { "read" } else { "later read" }, turn.asked));
             }
             Note::Releasing { .. } => {
@@ -121,7 +127,7 @@ impl Teller<'_, '_> {
                 let (need, when) = match is_early {
                     true if self.is_commit(turn) => (Need::Cause, " with the commit of its order"),
                     true => (Need::Cause, " before the store has its order"),
-                    false if is_handover => (Need::Cause, ""),
+                    false if is_handover || self.focus.lost_write.is_some() => (Need::Cause, ""),
                     false => (Need::Aside, ""),
                 };
                 let (servers, fate, but) = match self.stranded_release() {
@@ -196,12 +202,14 @@ impl Teller<'_, '_> {
     fn later_token(&mut self, client: NodeId, token: &str, is_issued: bool) {
         self.forget_later_turn(client);
         let (label, first) = (format!("token {token}"), self.first);
+        let (keeper, spot) = self.keeper(self.record.node);
+        let keeper = if spot == Spot::Store { "The store" } else { keeper };
         let (verb, from, to) = match is_issued {
-            true => ("issues", Spot::Store, Spot::Node(client)),
-            false => ("sees", Spot::Node(client), Spot::Store),
+            true => ("issues", spot, Spot::Node(client)),
+            false => ("sees", Spot::Node(client), spot),
         };
         let step = self
-            .add(Need::Cause, &format!("{}. The store {verb} its {label}", self.returns(client)));
+            .add(Need::Cause, &format!("{}. {keeper} {verb} its {label}", self.returns(client)));
         step.arrows.push(arrow(from, to, &label, Fate::Arrives));
         step.topic = Some(("highest", first));
     }
@@ -345,6 +353,15 @@ impl Teller<'_, '_> {
         is_issued && self.focus.turns.iter().any(|it| it.began < turn.began && has_highest(it))
     }
 
+    /// Returns the end of a sentence about the shop that has just oversold.
+    fn oversale(&self) -> String {
+        let (sold, had) = (self.machines.state.sold, self.machines.outcome.verdict.books.initial);
+        match sold > had {
+            true => format!("has sold {}, but had {had}", count(sold, "piece", "pieces")),
+            false => "sells the same piece twice".to_owned(),
+        }
+    }
+
     /// `highest` is the store's highest token before the note.
     pub(super) fn of_store(&mut self, note: &Note, highest: Option<u64>) {
         let (history, machines) = (self.machines.state.history(), &self.machines);
@@ -378,25 +395,56 @@ impl Teller<'_, '_> {
         let follows_refusal = self.id == self.focus.end && !is_result;
         let is_oversell =
             is_result && self.focus.violation.is_some_and(|it| it.kind == ViolationKind::Oversell);
+        let (keeper, spot) = self.keeper(self.record.node);
+        let (on, in_store) = match (spot, history.redis_stock()) {
+            (_, None) => Default::default(),
+            (Spot::Store, _) => (String::new(), " in the store"),
+            _ => (format!(" on {keeper}"), ""),
+        };
+        let is_repeat = is_oversell && is_second_piece(history, self.id);
+        let is_oversell = is_oversell
+            && (is_repeat
+                || matches!(note, Note::WriteTaken { .. })
+                || history.redis_stock().is_some());
         let (mut text, what, token, fate) = match note {
+            Note::WriteTaken { before, after, .. } | Note::StockWritten { before, after, .. }
+                if is_repeat =>
+            {
+                let text = format!(
+                    "{keeper} takes a second piece for the same order of {name}: the stock goes from {before} to {after}"
+                );
+                (text, "order", None, Fate::Arrives)
+            }
             Note::WriteTaken { token, .. } if is_oversell => {
-                let (sold, had) = (machines.state.sold, machines.outcome.verdict.books.initial);
-                let result = match sold > had {
-                    true => {
-                        format!("it has sold {}, but had {had}", count(sold, "piece", "pieces"))
-                    }
-                    false => "it sells the same piece twice".to_owned(),
-                };
-                let text = format!("the store takes the order of {name} too: {result}");
+                let text =
+                    format!("the store takes the order of {name} too: it {}", self.oversale());
                 (text, "order", *token, Fate::Arrives)
+            }
+            Note::OrderRecorded { .. } if is_oversell => {
+                let text = format!("{name} records its order too: the shop {}", self.oversale());
+                (text, "order", None, Fate::Arrives)
+            }
+            Note::TurnedAway { .. } => {
+                let text =
+                    format!("the store refuses the order of {name}, because it has no piece left");
+                (text, "order", None, Fate::Refused)
             }
             Note::WriteTaken { before, after, token, .. } => {
-                let text =
-                    format!("{name} buys a piece, and the stock goes from {before} to {after}");
+                let text = format!(
+                    "{name} buys a piece, and the stock{in_store} goes from {before} to {after}"
+                );
                 (text, "order", *token, Fate::Arrives)
             }
+            Note::StockWritten { before, after, token, .. }
+                if spot != Spot::Store && after >= before =>
+            {
+                let text = format!(
+                    "{name} writes a stock of {after} to {keeper}, which had {before} by now"
+                );
+                (text, "new stock", *token, Fate::Arrives)
+            }
             Note::StockWritten { before, after, token, .. } => {
-                let text = format!("{name} changes the stock from {before} to {after}");
+                let text = format!("{name} changes the stock{on} from {before} to {after}");
                 (text, "new stock", *token, Fate::Arrives)
             }
             Note::OrderRecorded { .. } => {
@@ -404,7 +452,7 @@ impl Teller<'_, '_> {
             }
             Note::OrderRepeated { .. } => {
                 let text = format!(
-                    "the store knows the order of {name} by its id, and does not take it again"
+                    "{keeper} knows the order of {name} by its id, and does not take it again"
                 );
                 (text, "order", None, Fate::Refused)
             }
@@ -426,7 +474,7 @@ impl Teller<'_, '_> {
                     false => String::new(),
                 };
                 (
-                    format!("the store refuses the {what} of {name}, because {why}{price}"),
+                    format!("{keeper} refuses the {what} of {name}, because {why}{price}"),
                     what,
                     *token,
                     Fate::Refused,
@@ -434,7 +482,6 @@ impl Teller<'_, '_> {
             }
             _ => return,
         };
-        let is_oversell = is_oversell && matches!(note, Note::WriteTaken { .. });
         if let Some(version) = token.filter(|_| history.has_versions() && fate == Fate::Arrives) {
             text += &format!(". The version was still {version}, and is now {}", version + 1);
         }
@@ -449,9 +496,12 @@ impl Teller<'_, '_> {
         let is_last = is_oversell || follows_refusal || is_result && fate == Fate::Refused;
         // A leader's later orders must not take the place of the one that collides.
         let is_later = turn.ordered < Some(self.id);
+        // Only a promotion explains why a second server has the stock.
+        let promotions = if spot == Spot::Store { Vec::new() } else { self.promotions.clone() };
         let step = self.add(if is_last { Need::Result } else { Need::Turn }, &text);
-        step.about = vec![Spot::Store];
-        step.arrows.push(arrow(Spot::Node(from), Spot::Store, &label, fate));
+        step.about = vec![spot];
+        step.rests_on.extend(promotions);
+        step.arrows.push(arrow(Spot::Node(from), spot, &label, fate));
         step.topic =
             (!is_last).then_some((note.kind(), if is_later { turn.until } else { turn.asked }));
         step.tone = match fate {

@@ -6,6 +6,7 @@ mod majority;
 mod queue;
 mod sentinels;
 mod servers;
+mod stock;
 mod unheard;
 
 use std::cell::OnceCell;
@@ -121,6 +122,7 @@ impl<'o> Teller<'_, 'o> {
                 self.of_queue(note);
                 self.of_client(note);
                 self.of_store(note, highest);
+                self.of_redis_stock(note);
                 if let Some(said) = said.flatten().filter(|_| self.steps.len() == before) {
                     self.add(Need::Detail, said.lasting()).topic =
                         Some((note.kind(), RecordId(record.node.0.into())));
@@ -217,6 +219,13 @@ impl<'o> Teller<'_, 'o> {
 
     fn has_told(&self, topic: &str) -> bool {
         self.steps.iter().any(|it| it.topic.is_some_and(|it| it.0 == topic))
+    }
+
+    /// Returns the server with the stock in a sentence, and its box.
+    fn keeper(&self, server: NodeId) -> (&'o str, Spot) {
+        let is_redis = self.machines.state.history().redis_stock().is_some()
+            && self.machines.state.roles.servers.contains(&server);
+        if is_redis { (self.name(server), Spot::Node(server)) } else { ("the store", Spot::Store) }
     }
 
     fn spot(&self, node: NodeId) -> Spot {

@@ -9,6 +9,7 @@ use super::super::machines::Rank;
 use super::{Fate, Need, Spot, Teller, Tone, arrow, arrows_to};
 use crate::describe::View as _;
 use crate::judge::holds;
+use crate::words;
 
 impl Teller<'_, '_> {
     pub(super) fn of_server(&mut self, note: &Note) {
@@ -147,6 +148,9 @@ impl Teller<'_, '_> {
             Some(name) => format!(", and does not have the lock of {name}"),
             None => String::new(),
         };
+        let stock =
+            self.machines.stocks.get(&server).map(|it| format!(". It has {}", words::stock(*it)));
+        let knows = knows + &stock.unwrap_or_default();
         let (state, name) = (&self.machines.state, self.name(server));
         let sentinel =
             state.brought_by(self.record).map(|it| it.from).filter(|it| state.is_watcher(*it));

@@ -1,0 +1,29 @@
+//! A key that an operator has set before the run, and a look at it from outside.
+
+use bytes::Bytes;
+
+use super::Server;
+use crate::model::keyspace::{Database, Value};
+use crate::model::persistence::Writer;
+use crate::time::Wall;
+
+impl Server {
+    /// Sets a key before the server starts to serve. A server with save points would have saved it long before a sale, so it
+    /// saves at once.
+    pub(crate) fn preload(&mut self, key: Bytes, value: Bytes, wall: Wall) {
+        self.engine.execute(&[Bytes::from("SET"), key, value], wall);
+        self.engine.end_unit();
+        self.sessions.pass_on(&mut self.engine);
+        self.sessions.save_if_configured(Writer::Child, &mut self.engine);
+    }
+
+    /// Returns the value of a key, and whether the server is a master. `None` while the server loads its data.
+    pub(crate) fn view_of(&self, key: &[u8]) -> Option<(Option<&Bytes>, bool)> {
+        let data = &self.engine.data;
+        let value = match data.keyspace.of(Database::default()).get(key) {
+            Some(Value::String(value)) => Some(value),
+            _ => None,
+        };
+        (!data.is_loading).then_some((value, !data.standing.is_replica))
+    }
+}

@@ -1,0 +1,70 @@
+//! What the commands say about a stock in Redis, and about servers that no buyer uses.
+
+use super::*;
+
+#[test]
+fn people_find_the_flash_sale_by_their_own_words() {
+    for words in ["DECR", "flash sale"] {
+        let listed = line(&format!("scenarios {words}"));
+        for name in ["race", "failover", "two-masters", "old-snapshot"] {
+            assert!(stdout(&listed).contains(&format!("stock-in-redis-{name}")), "{words}: {name}");
+        }
+    }
+}
+
+#[test]
+fn run_does_not_judge_servers_that_no_buyer_uses() {
+    let command = "run stock-in-redis-two-masters-cure --set lock.stock_in=store --format json";
+    let run = json(&line(command));
+    let warning = run["warnings"][0].as_str().unwrap();
+    assert!(warning.contains("no buyer of `conditional-update` uses `redis-sentinel`"), "{run}");
+    assert_eq!(run["level"], "not-judged");
+}
+
+#[test]
+fn an_empty_disk_of_the_store_gets_a_warning() {
+    let fault = r#"faults=[{kind="crash",node="store",at="1ms",for="1s",disk="empty"}]"#;
+    let done = line(&format!("run paused-holder --set {fault}"));
+    assert!(stdout(&done).contains("an empty disk only restarts it"), "{}", stdout(&done));
+}
+
+#[test]
+fn check_refuses_a_stock_on_servers_without_one_master() {
+    for lock in ["curator", "node-redlock@redlock"] {
+        let done = line(&format!("check {lock} --set stock_in=redis"));
+        assert_eq!(done.status.code(), Some(2));
+        assert!(stderr(&done).contains("stock-in-redis-failover"), "{}", stderr(&done));
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn check_never_says_that_unused_servers_hold() {
+    let done = line("check conditional-update@sentinel");
+    assert!(!stdout(&done).contains("Sentinel holds"), "{}", stdout(&done));
+    assert!(
+        [stdout(&done), stderr(&done)].concat().contains("no buyer of `conditional-update` uses")
+    );
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn check_finds_the_lost_deduction_and_advises_the_update() {
+    let done = line("check conditional-update@sentinel --set stock_in=redis");
+    let answer = stdout(&done);
+    assert!(answer.contains("brings a sold item back"), "{answer}");
+    assert!(answer.contains("Fix: let a conditional `UPDATE`"), "{answer}");
+    assert!(!answer.contains("not-judged"), "{answer}");
+}
+
+#[test]
+fn check_offers_no_token_for_a_stock_in_redis() {
+    for lock in ["redisson@sentinel", "redis-py", "conditional-update@cluster"] {
+        let about = line(&format!("check {lock} --set stock_in=redis --about"));
+        let cures = Vec::from_iter(stdout(&about).lines().filter(|it| it.starts_with("Cure: ")));
+        assert!(cures.contains(&"Cure: store decides each sale"), "{cures:?}");
+        let is_token =
+            |it: &&str| ["token", "czxid", "version"].iter().any(|word| it.contains(word));
+        assert!(!cures.iter().any(is_token), "{cures:?}");
+    }
+}

@@ -1,0 +1,189 @@
+//! A flash sale keeps its stock in Redis. A lost write brings sold items back, and only the database can refuse them.
+
+use std::time::Duration;
+
+use fencepost::judge::{Level, Loss, LostWrite};
+use fencepost::prelude::*;
+use fencepost::report::html::drawing::Picture;
+use fencepost::scenario::{Backend, Failure, Outcome};
+use fencepost_stories::{of_corpus, outcome_of};
+use fencepost_timeline::evidence;
+
+const PLACES: [StockPlace; 2] = [StockPlace::Redis, StockPlace::RedisAndStore];
+
+/// Returns a scenario of the corpus without its expectation, and with parts of its file replaced.
+fn changed(name: &str, changes: &[(&str, &str)]) -> Scenario {
+    let mut text = of_corpus(name).but(|s| s.expect = None).to_toml();
+    for (old, new) in changes {
+        assert!(text.contains(old), "no `{old}` in {text}");
+        text = text.replacen(old, new, 1);
+    }
+    Scenario::from_toml(name, &text).expect("a valid scenario")
+}
+
+/// Returns a sale of nine items by a script on one Redis.
+fn script_under(fault: &str) -> Scenario {
+    let text = format!(
+        r#"title = "A flash sale"
+        duration = "120s"
+        backend = {{ kind = "redis" }}
+        lock = {{ recipe = "conditional-update", stock_in = "redis" }}
+        shop = {{ stock = 9, buyers = 2, browse = "2s", rivals_after = "500ms" }}
+        faults = [{fault}]"#
+    );
+    Scenario::from_toml("sale", &text).expect("a valid scenario")
+}
+
+fn loss(outcome: &Outcome) -> Option<Loss> {
+    let oversale = outcome.verdict.first(ViolationKind::Oversell).expect("an oversale");
+    LostWrite::behind(&outcome.run.history, oversale.record).expect("two deductions").loss
+}
+
+#[test]
+fn no_token_saves_the_stock_from_two_masters_but_the_store_does() {
+    let split =
+        Fault::partition([Who::Master, Who::Node("buyer-1")]).lasting(Duration::from_secs(20));
+    let sale = Scenario::sentinel().with_stock_in(StockPlace::Redis).with_faults([split]);
+    sale.clone().with_token(TokenFrom::Lock).sweep(0..20).must_find(ViolationKind::Oversell);
+    sale.with_stock_in(StockPlace::RedisAndStore).sweep(0..20).must_never(ViolationKind::Oversell);
+}
+
+#[test]
+fn a_master_that_dies_before_it_replicates_a_deduction_takes_one_line() {
+    let dies = Fault::power_loss(Who::Master).at(When::UnreplicatedDeduction);
+    let cluster = Scenario::sentinel().but(|s| {
+        (s.backend, s.duration) = (Backend::named("redis-cluster"), Duration::from_secs(120));
+    });
+    for servers in [Scenario::sentinel(), cluster] {
+        let [alone, filter] =
+            PLACES.map(|it| servers.clone().with_stock_in(it).with_faults([dies.clone()]));
+        assert_eq!(loss(&alone.run(0).unwrap()), Some(Loss::NeverCopied));
+        filter.sweep(0..3).must_never(ViolationKind::Oversell);
+    }
+}
+
+#[test]
+fn the_stories_show_the_lost_write_and_the_cure() {
+    let names = ["race", "failover", "two-masters", "old-snapshot"]
+        .map(|it| format!("stock-in-redis-{it}"));
+    let story = |name: &str| {
+        let scenario = of_corpus(name);
+        scenario.sweep(0..1).must_find(ViolationKind::Oversell).story()
+    };
+    let stories = names.iter().map(String::as_str).chain(["retried-decrement"]).map(story);
+    insta::assert_snapshot!(Vec::from_iter(stories).join("\n"));
+}
+
+#[test]
+fn a_lost_write_is_named_only_if_redis_has_lost_one() {
+    let of = |name| loss(&outcome_of(&of_corpus(name)));
+    assert_eq!(of("stock-in-redis-race"), None);
+    assert_eq!(of("stock-in-redis-failover"), Some(Loss::NeverCopied));
+    assert!(matches!(of("stock-in-redis-old-snapshot"), Some(Loss::Restarted(_))));
+}
+
+#[test]
+fn an_append_only_file_keeps_the_deduction_through_a_crash() {
+    let with_file = [("[backend]", "[backend]\npersistence = \"aof-everysec\"")];
+    let outcome = outcome_of(&changed("stock-in-redis-old-snapshot", &with_file));
+    assert_eq!((outcome.verdict.books.sold, outcome.verdict.books.remaining), (1, 0));
+}
+
+#[test]
+fn eviction_takes_the_stock_like_any_other_key() {
+    let books = |policy: &str| {
+        let changes = [("allkeys-lru", policy), ("stock = 2", "stock = 20\nbrowse = \"4s\"")];
+        outcome_of(&changed("evicted-lock", &changes).with_stock_in(StockPlace::Redis))
+            .verdict
+            .books
+    };
+    let (evicted, kept) = (books("allkeys-lru"), books("volatile-ttl"));
+    assert_eq!((evicted.remaining, evicted.missing()), (0, 20 - evicted.sold));
+    assert_eq!((kept.remaining, kept.missing()), (20 - kept.sold, 0));
+}
+
+#[test]
+fn wait_follows_a_deduction_without_a_lock() {
+    let waits = changed("stock-in-redis-two-masters", &[("[lock]", "[lock]\nwait_replicas = 1")]);
+    let books = outcome_of(&waits).verdict.books;
+    assert_eq!((books.sold, books.oversold()), (3, 0));
+}
+
+#[test]
+fn a_run_without_a_sale_after_the_lost_write_is_not_judged() {
+    let short =
+        changed("stock-in-redis-old-snapshot", &[]).but(|s| s.duration = Duration::from_secs(2));
+    let outcome = outcome_of(&short);
+    assert_eq!(outcome.verdict.violations, []);
+    assert_eq!(evidence::level_of(&short, &outcome), Level::NotJudged);
+}
+
+#[test]
+fn an_item_without_an_order_is_counted_and_sets_no_level() {
+    let scenario =
+        script_under(r#"{ kind = "crash", node = "buyer-1", when = { event = "stock-written" } }"#);
+    let outcome = outcome_of(&scenario);
+    let books = outcome.verdict.books;
+    assert_eq!((books.sold, books.missing(), books.oversold()), (8, 1, 0));
+    assert_eq!(evidence::level_of(&scenario, &outcome), Level::Holds);
+    assert_eq!(evidence::no_violation(&outcome), evidence::MISSING);
+}
+
+#[test]
+fn a_retried_script_takes_two_items_unless_the_order_has_an_id() {
+    let late = script_under(
+        r#"{ kind = "hold-message", from = "redis", to = "buyer-1", message = "reply", at = "1s", for = "5s" }"#,
+    );
+    let run = |has_id| {
+        outcome_of(&late.clone().but(|s| (s.shop.buyer.retries, s.shop.order_id) = (2, has_id)))
+    };
+    assert_eq!(run(false).verdict.kinds(), [ViolationKind::Oversell].into());
+    let cured = run(true);
+    assert_eq!((cured.verdict.books.sold, cured.verdict.violations.len()), (9, 0));
+}
+
+#[test]
+fn servers_without_one_master_and_the_stores_token_are_refused() {
+    let token_of_store = Scenario::sentinel().with_token(TokenFrom::Store);
+    for scenario in [Scenario::redlock(), Scenario::zookeeper(), token_of_store] {
+        for place in PLACES {
+            let scenario = scenario.clone().with_stock_in(place);
+            let failure = scenario.run(0).unwrap_err();
+            assert!(matches!(failure, Failure::StockInRedis { .. }), "{failure}");
+            let of_file = Scenario::from_toml("sale", &scenario.to_toml()).unwrap_err();
+            for text in [failure.to_string(), format!("{of_file:?}")] {
+                assert!(text.contains("stock-in-redis-failover"), "{text}");
+            }
+        }
+    }
+}
+
+#[test]
+fn the_picture_shows_the_stock_on_each_server() {
+    let scenario = of_corpus("stock-in-redis-failover");
+    let picture = Picture::of(&outcome_of(&scenario), scenario.shop.fencing);
+    let picture = serde_json::to_string(&picture).unwrap();
+    for words in ["master, stock: 0", "replica, stock: 1", "master, stock: 1", "keeps the orders"] {
+        assert!(picture.contains(words), "{words}");
+    }
+}
+
+#[test]
+fn items_that_come_back_after_the_sale_is_over_are_sold_again() {
+    let mut late = of_corpus("stock-in-redis-old-snapshot");
+    late.shop.lock_use.rivals_after = Duration::ZERO;
+    let outcome = outcome_of(&late);
+    let first = |kind| outcome.run.history.notes().find(|it| it.2.kind() == kind).unwrap().1.at;
+    assert!(first("sold-out") < outcome.run.faults[0].began_at.unwrap());
+    assert_eq!(outcome.oversold(), 1);
+}
+
+#[test]
+fn one_run_that_ends_with_a_sold_item_on_offer_keeps_a_hunt_from_holding() {
+    let restart = of_corpus("stock-in-redis-old-snapshot");
+    let short = restart.clone().but(|s| s.duration = Duration::from_secs(2));
+    let cured = restart.with_stock_in(StockPlace::RedisAndStore);
+    let [short, cured] = [short, cured].map(|it| evidence::Evidence::of(&it, &outcome_of(&it)));
+    assert_eq!(cured.untested(None), None);
+    assert_eq!(cured.plus(short).untested(None), Some(evidence::Untested::NoLaterSale));
+}
