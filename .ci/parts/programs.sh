@@ -11,16 +11,8 @@ part-try-core() {
 }
 
 part-try-programs() {
-    local always=(example pool mariadb outside own-servers batch logins-postgres leftovers rolled-back secret-columns)
-    # Most of these take less than a minute.
-    local others=(logins-mysql etcd consul mysql replays-etcd environment one-date worker-advisory mariadb-patient host-lost statement-fails
-        statement-unsynced statement-last-piece replays-postgres oscar logins-mariadb logins-careless orm configuration)
-    local suites=(cures compiled-cures pairs) seeds=10 replays=3 databases=() some=() status=0
-    if [ -z "$ALL" ]; then
-        mapfile -t databases < <(printf '%s\n' "${others[@]}" | sample 3)
-        mapfile -t suites < <(printf '%s\n' "${suites[@]}" | sample 1)
-        seeds=1 replays=2 some=(--sample "$FENCEPOST_SAMPLE") databases+=("${always[@]}")
-    fi
+    local replays=3 some=()
+    [ "$ALL" ] || replays=2 some=(--sample "$FENCEPOST_SAMPLE")
     real try_examples.py --fencepost "$fencepost" "${some[@]}"
     real four_systems.py "$fencepost" "${some[@]}"
     real replays.py --fencepost "$fencepost" --times "$replays"
@@ -28,6 +20,23 @@ part-try-programs() {
     real random_programs "$fencepost" correct
     real random_programs "$fencepost" hard "${some[@]}"
     real random_programs "$fencepost" wide
+}
+
+# These tests mostly wait for real servers, so they share a turn with builds.
+part-try-databases() {
+    local always=(example pool mariadb outside own-servers batch logins-postgres leftovers rolled-back secret-columns)
+    # Most of these take less than a minute.
+    local others=(logins-mysql etcd consul mysql replays-etcd environment one-date worker-advisory mariadb-patient host-lost statement-fails
+        statement-unsynced statement-last-piece replays-postgres oscar logins-mariadb logins-careless orm configuration)
+    local suites=(cures compiled-cures pairs) seeds=10 databases=() status=0
+    if [ -z "$ALL" ]; then
+        mapfile -t databases < <(printf '%s\n' "${others[@]}" | sample 3)
+        mapfile -t suites < <(printf '%s\n' "${suites[@]}" | sample 1)
+        seeds=1 databases+=("${always[@]}")
+    fi
+    # Otherwise, the two commands below would both install the libraries.
+    run .ci/with-programs true
+    optimised
     for suite in "${suites[@]}"; do
         case $suite in
             cures) real cures "$fencepost" ;;
