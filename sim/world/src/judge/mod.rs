@@ -394,9 +394,9 @@ mod tests {
         for order in 0..200_000_u64 {
             let (first, second) = (400_000 - 2 * order, 399_999 - 2 * order);
             run.at(order * 10 + 1).wait(A).wait(B).acquire(A, Some(3 * order));
-            run.taken(A, order, first, second).release(A).wait(A).give_up(A);
+            run.taken(A, 2 * order, first, second).release(A).wait(A).give_up(A);
             run.acquire(B, Some(3 * order + 1)).acquire(B, Some(3 * order + 2));
-            run.taken(B, order, second, second - 1).release(B).release(B);
+            run.taken(B, 2 * order + 1, second, second - 1).release(B).release(B);
         }
         assert_eq!(verdict(&run).violations, []);
     }
