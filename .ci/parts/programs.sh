@@ -22,7 +22,6 @@ part-try-programs() {
     real random_programs "$fencepost" wide
 }
 
-# These tests mostly wait for real servers, so they share a turn with builds.
 part-try-databases() {
     local always=(example pool mariadb outside own-servers batch logins-postgres leftovers rolled-back secret-columns)
     # Most of these take less than a minute.
