@@ -112,8 +112,11 @@ impl<'l> Case<'l> {
         if self.parties.iter().any(|it| self.second_hold(*it).is_some()) {
             return Vec::new();
         }
+        // A read at the grant would have missed a later commit too.
+        let would_have_seen_it = holder.committed() <= taken.from + AT_ONCE;
         // A copy may print its line late.
-        if done(next.read) < taken.from && self.log.lock.granted_reader.is_none() {
+        let is_grant_timed = self.log.lock.granted_reader.is_none();
+        if done(next.read) < taken.from && would_have_seen_it && is_grant_timed {
             return vec![plain(mistake::READ_BEFORE_LOCK, next)];
         }
         if done(next.read) > holder.committed() {

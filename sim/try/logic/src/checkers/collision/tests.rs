@@ -231,6 +231,20 @@ fn an_early_look_at_the_item_does_not_hide_an_unchecked_token() {
 }
 
 #[test]
+fn an_update_of_another_column_is_not_lost() {
+    let look = "SELECT stock, token FROM item WHERE id = 1 -> 9";
+    let claim = "UPDATE item SET token = token + 1 WHERE id = 1";
+    let log = shop(&format!("1 {look} / 2 {look} / 2 {claim} / 1 WRITE 8"));
+    assert_eq!((pairs(&log).len(), lost_updates(&log).len()), (1, 0));
+}
+
+#[test]
+fn an_early_read_is_not_blamed_if_the_missed_write_came_after_the_grant() {
+    let text = "1 LOCK 7 / 1 READ 200 / 2 READ 200 / wait / 2 LOCK 7 / 1 WRITE 199 / 2 WRITE 199";
+    assert_eq!(collision(&shop(text)).mistake, Some(Mistake::LockLost));
+}
+
+#[test]
 fn a_write_without_a_read_is_lost_if_a_holder_overwrites_it() {
     let blind = "UPDATE item SET stock = stock + 1 WHERE id = 1";
     let text = format!("2 READ 9 / 1 LOCK 7 / 1 READ 9 / 2 {blind} / 1 WRITE 8");

@@ -103,6 +103,12 @@ impl Update<'_> {
         self.read.request.accesses.len() > 1
     }
 
+    /// Two updates of different columns undo nothing of each other.
+    fn may_change_same_data(&self, other: &Self) -> bool {
+        let is_whole = |it: &Access| it.is_insert || it.columns.is_empty();
+        is_whole(self.access) || is_whole(other.access) || share_column(self.access, other.access)
+    }
+
     fn has_same_read(&self, other: &Self) -> bool {
         let seen = |it: &Self| {
             Some((&it.read.request.text, &it.read.request.secrets, &it.read.reply.as_ref()?.rows))
@@ -208,6 +214,7 @@ impl Pair<'_> {
 pub fn lost_updates(log: &Log) -> Vec<Pair<'_>> {
     let updates = all_updates(log);
     let mut all = pairs(log);
+    all.retain(|it| it.first.may_change_same_data(&it.second));
     all.retain(|it| match it.is_aside {
         // Each job fills a cache with the same value.
         true => it.writes_result_of_read(),
@@ -314,9 +321,10 @@ fn missed_by<'l>(second: &Update<'l>, earlier: &[Update<'l>], log: &Log) -> Opti
         let may_share_rows = || it.access.is_insert || may_be_same_rows(it.access, second.access);
         may_share_rows() && second.is_rival_of(it, log)
     });
-    let with_same_read = rivals.clone().find(|it| it.has_same_read(second));
+    let mut with_same_read = rivals.clone().filter(|it| it.has_same_read(second));
+    let of_same_data = with_same_read.clone().find(|it| it.may_change_same_data(second));
     let undone = || rivals.filter(|it| second.undoes(it)).max_by_key(|it| !it.is_blind());
-    with_same_read.or_else(undone).copied()
+    of_same_data.or_else(undone).or_else(|| with_same_read.next()).copied()
 }
 
 /// Returns the reads on which a write may rest: one of each statement. That is the last one of its
