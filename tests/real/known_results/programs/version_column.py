@@ -44,7 +44,7 @@ def plain():
 
 
 def work(job):
-    redis = Redis()
+    redis = Redis(reconnects_after=float(os.environ.get("RECONNECT", 0)))
     while True:
         me = os.urandom(8).hex()
         with suppress(OSError):
