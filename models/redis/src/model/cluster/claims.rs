@@ -102,9 +102,9 @@ impl Cluster {
         if is_left_without
             && (self.settings.allow_replica_migration || claimed.len() == from_my_shard)
         {
-            self.follow(sender);
+            self.follow(sender, turn);
         } else if let Some(grandmaster) = self.grandmaster() {
-            self.follow(grandmaster);
+            self.follow(grandmaster, turn);
         } else if !dirty.is_empty() {
             self.orders.push(Order::DeleteKeys(dirty));
         }
@@ -117,8 +117,9 @@ impl Cluster {
     }
 
     /// Becomes a node's replica. Source: `cluster.c`, `clusterSetMaster`, and what its callers mark.
-    pub(super) fn follow(&mut self, master: NodeName) {
-        self.replicate(master);
+    pub(super) fn follow(&mut self, master: NodeName, turn: Turn<'_>) {
+        debug_assert!(master != self.myself.name, "a node never replicates itself");
+        self.appoint(master, turn);
         self.agenda.add(&[Chore::Review, Chore::SyncedSave]);
     }
 

@@ -14,7 +14,7 @@ impl Cluster {
         self.turns += 1;
         self.keep_links(turn);
         if self.is_replica() && !turn.facts.follows {
-            self.order_to_follow();
+            self.direct_server();
         }
         self.ping_by_chance(turn);
         let has_new_suspect = self.watch_silent_nodes(turn);

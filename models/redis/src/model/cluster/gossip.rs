@@ -1,5 +1,6 @@
 //! The facts about third nodes that each ping and pong carries.
 
+use super::addresses::Witness;
 use super::node::Node;
 use super::{Body, BusMessage, Cluster, Flags, Gossip, GossipEntry, NodeName, Turn};
 use crate::machine::ConnectionId;
@@ -125,14 +126,8 @@ impl Cluster {
             }
         });
         // It fails here and not there: perhaps it is somewhere else.
-        let is_elsewhere = |node: &Node| node.is_failing() && node.address != entry.address;
-        if entry.address.is_some()
-            && self.others.at(place).is_some_and(is_elsewhere)
-            && let Some(node) = self.others.get_mut(entry.name)
-        {
-            node.address = entry.address;
-            node.flags.clear(Flags::NOADDR);
-            self.drop_link(entry.name);
+        if entry.address.is_some() && self.others.at(place).is_some_and(Node::is_failing) {
+            self.learn_address(entry.name, entry.address, Witness::Gossip);
         }
     }
 

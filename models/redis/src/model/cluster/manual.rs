@@ -81,7 +81,7 @@ impl Cluster {
             Mode::Force => self.allow_election(),
             Mode::Takeover => {
                 self.bump_epoch();
-                self.replace_master(turn);
+                self.appoint(self.myself.name, turn);
             }
         }
     }

@@ -37,7 +37,7 @@ impl Cluster {
             && self.is_first_to_move(most)
         {
             self.note("replica-migrates", format!("to {}", self.shown(target)));
-            self.replicate(target);
+            self.appoint(target, turn);
         }
     }
 

@@ -7,13 +7,13 @@
 //!
 //! ```text
 //! settings  name  flags                the nodes of a cluster
-//! node  nodes  others                  what a node knows of them
+//! node  nodes  others  addresses       what a node knows of them
 //! bus  links  receive  cron            messages, connections, and periodic work
 //! ping  gossip  sample                 what a ping tells about its sender and about others
 //! watch  failure  state                silent and failed nodes, and whether the cluster works
 //! epochs  claims  slots/               the owners of slots
 //! election/  manual  migration         replicas that become masters, or change their master
-//! roles                                what a change of role entails
+//! roles  succession                    the roles of other nodes, and the master of the own shard
 //! agenda                               work that waits for the end of the turn
 //! conf                                 the state on disk
 //! commands/                            `CLUSTER`
@@ -36,6 +36,7 @@
 //!
 //! Source, unless another one is given: `cluster.c` and `cluster.h`.
 
+mod addresses;
 mod agenda;
 mod calm;
 mod claims;
@@ -60,6 +61,7 @@ mod sample;
 mod settings;
 mod slots;
 mod state;
+mod succession;
 mod turn;
 mod watch;
 

@@ -3,7 +3,7 @@
 use std::iter;
 
 use super::node::{Heard, Node};
-use super::{Cluster, Flags, NodeName, Order};
+use super::{Cluster, Flags, NodeName};
 
 /// The seconds for which a forgotten node is not added again. Source: `cluster.c`,
 /// `CLUSTER_BLACKLIST_TTL`.
@@ -99,12 +99,6 @@ impl Cluster {
         if let Some(master) = master.and_then(|master| self.node_mut(master)) {
             master.flags.set(Flags::MIGRATE_TO);
         }
-    }
-
-    /// Tells the server to follow this node's master, if its address is known.
-    pub(super) fn order_to_follow(&mut self) {
-        let address = self.my_master().and_then(|master| master.address);
-        self.orders.extend(address.map(Order::Follow));
     }
 
     /// Ignores gossip about a node for a while. Source: `cluster.c`, `clusterBlacklistAddNode`.

@@ -3,6 +3,7 @@
 //!
 //! Source: `cluster.c`, `clusterProcessPacket`.
 
+use super::addresses::Witness;
 use super::links::Line;
 use super::node::Node;
 use super::{Body, BusMessage, Chore, Cluster, Flags, NodeName, Turn};
@@ -90,10 +91,10 @@ impl Cluster {
         let identity = Identity::of(node, sender, message);
         match identity {
             Identity::Expected => {}
-            Identity::Replaced => self.forget_address(called),
+            Identity::Replaced => self.learn_address(called, None, Witness::Stranger),
             Identity::Newcomer => self.finish_handshake(called, message),
             Identity::Duplicate { of, address } => {
-                self.relocate(of, address);
+                self.learn_address(of, address, Witness::Itself);
                 self.remove_node(called);
             }
         }
@@ -108,36 +109,9 @@ impl Cluster {
         self.agenda.add(&[Chore::Save]);
     }
 
-    fn forget_address(&mut self, name: NodeName) {
-        let Some(node) = self.others.get_mut(name) else { return };
-        node.address = None;
-        node.flags.set(Flags::NOADDR);
-        self.drop_link(name);
-        self.agenda.add(&[Chore::Save]);
-    }
-
     fn hear_address(&mut self, sender: NodeName, peer: NodeId) {
         if self.others.get(sender).is_some_and(|node| !node.is_in_handshake()) {
-            self.relocate(sender, Some(peer));
-        }
-    }
-
-    /// Source: `cluster.c`, `nodeUpdateAddressIfNeeded`.
-    fn relocate(&mut self, name: NodeName, address: Option<NodeId>) {
-        let has_moved = self.others.get(name).is_some_and(|node| node.address != address);
-        if has_moved && let Some(node) = self.others.get_mut(name) {
-            node.flags.clear(Flags::NOADDR);
-            node.address = address;
-            self.agenda.add(&[Chore::Review, Chore::Save]);
-            self.leave_old_address(name);
-        }
-    }
-
-    /// The bus and the replication stream may both be connected to where a node was.
-    fn leave_old_address(&mut self, name: NodeName) {
-        self.drop_link(name);
-        if self.is_replica_of(name) {
-            self.order_to_follow();
+            self.learn_address(sender, Some(peer), Witness::Itself);
         }
     }
 

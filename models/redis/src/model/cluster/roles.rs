@@ -1,8 +1,6 @@
-//! Changes of role. [`Shift`]s bring the table of nodes in line with a reported role. A change of this
-//! node's own role also gives orders to its server, and ends its part in a failover.
+//! Changes of role. [`Shift`]s bring the table of nodes in line with a reported role.
 
-use super::gossip::Audience;
-use super::{Chore, Cluster, Flags, NodeName, Order, Turn};
+use super::{Chore, Cluster, Flags, NodeName};
 
 /// A change in the entry of one node.
 #[derive(Clone, Copy)]
@@ -71,42 +69,5 @@ impl Cluster {
         node.demote();
         // It is between two shards now, so the loss of its slots costs no subscriber here.
         self.take_all_slots(name);
-    }
-
-    /// This node becomes another's replica. Source: `cluster.c`, `clusterSetMaster`.
-    pub(super) fn replicate(&mut self, master: NodeName) {
-        debug_assert!(master != self.myself.name, "a node never replicates itself");
-        self.note("replicates", self.shown(master));
-        self.set_replica_of(self.myself.name, Some(master));
-        self.order_to_follow();
-        self.leave_failover();
-        if self.myself.is_master() {
-            self.cancel_slot_moves();
-            self.myself.demote();
-        }
-    }
-
-    pub(super) fn become_master(&mut self) {
-        self.orders.push(Order::Lead);
-        self.set_master(self.myself.name);
-    }
-
-    /// The caller has set the epoch. Source: `cluster.c`, `clusterFailoverReplaceYourMaster`.
-    pub(super) fn replace_master(&mut self, turn: Turn<'_>) {
-        let Some(former) = self.myself.master.filter(|_| self.is_replica()) else { return };
-        // A replica would drop the channels of the slots that its master loses.
-        self.become_master();
-        let inherited = self.take_all_slots(former);
-        self.give_slots(self.myself.name, &inherited);
-        // The pongs carry the new state, which is on disk before another node learns of it.
-        self.update_state(turn);
-        self.save(true);
-        self.broadcast_pong(Audience::All, turn);
-        self.leave_failover();
-    }
-
-    fn leave_failover(&mut self) {
-        self.forget_election();
-        self.reset_manual();
     }
 }

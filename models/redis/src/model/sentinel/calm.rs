@@ -12,7 +12,7 @@ impl Sentinel {
         let is_up = |it: &Instance| !is_gone(it) && !it.is_down && !it.link.is_disconnected;
         let is_known = |it: &Instance| self.now_ms - it.info_ms <= period::INFO + period::PING;
         let follows = |it: &Instance| {
-            it.role == Role::Replica
+            it.role.value == Role::Replica
                 && it.replica.follows == Some(group.master.node)
                 && it.replica.is_link_up
                 && it.replica.reconfiguration == Reconfiguration::None
@@ -25,7 +25,7 @@ impl Sentinel {
             && !group.failover.is_in_progress()
             && is_up(&group.master)
             && is_known(&group.master)
-            && group.master.role == Role::Master
+            && group.master.role.value == Role::Master
             && group.replicas.iter().all(|it| is_written_off(it) || is_good_replica(it))
             && group.sentinels.iter().all(|it| is_written_off(it) || is_up(it))
     }

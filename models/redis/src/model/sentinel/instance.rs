@@ -2,6 +2,7 @@
 //!
 //! All times are Unix milliseconds on the Sentinel's wall clock, and 0 means never.
 
+use super::answers::Answers;
 use super::failover::Failover;
 use super::link::Link;
 use super::settings::SentinelSettings;
@@ -11,6 +12,31 @@ use crate::machine::NodeId;
 pub(super) enum Role {
     Master,
     Replica,
+}
+
+impl Role {
+    /// The word in Redis's replies and events.
+    pub(super) const fn as_str(self) -> &'static str {
+        match self {
+            Self::Master => "master",
+            Self::Replica => "slave",
+        }
+    }
+}
+
+/// What an instance says, and since when it has said nothing else.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Dated<T> {
+    pub(super) value: T,
+    pub(super) since_ms: i64,
+}
+
+impl<T: PartialEq> Dated<T> {
+    pub(super) fn observe(&mut self, value: T, now_ms: i64) {
+        if value != self.value {
+            *self = Self { value, since_ms: now_ms };
+        }
+    }
 }
 
 /// The progress of a replica in following a new master. Source: `SRI_RECONF_*`.
@@ -36,6 +62,15 @@ pub(super) enum Id {
 }
 
 impl Id {
+    /// The role that the Sentinel's configuration gives to a server.
+    pub(super) const fn configured_role(self) -> Option<Role> {
+        match self {
+            Self::Master => Some(Role::Master),
+            Self::Replica(_) => Some(Role::Replica),
+            Self::Sentinel(_) => None,
+        }
+    }
+
     pub(super) const fn is_server(self) -> bool {
         matches!(self, Self::Master | Self::Replica(_))
     }
@@ -55,9 +90,10 @@ pub(super) struct Instance {
     pub(super) is_down: bool,
     /// When `INFO` was last answered.
     pub(super) info_ms: i64,
-    /// The role that it says it has, and since when.
-    pub(super) role: Role,
-    pub(super) role_since_ms: i64,
+    /// The role that it says it has.
+    pub(super) role: Dated<Role>,
+    /// That role, together with the master that it names. A master names none.
+    pub(super) position: Dated<(Role, Option<NodeId>)>,
     pub(super) replica: ReplicaFacts,
     pub(super) peer: PeerFacts,
 }
@@ -71,9 +107,8 @@ impl ReplicaFacts {
 
 #[derive(Debug)]
 pub(super) struct ReplicaFacts {
-    /// The master that it reports, and since when.
+    /// The master that it has last reported as a replica.
     pub(super) follows: Option<NodeId>,
-    pub(super) follows_since_ms: i64,
     pub(super) is_link_up: bool,
     /// How long its link to the master has been down, by its report.
     pub(super) link_down_ms: i64,
@@ -90,13 +125,7 @@ pub(super) struct ReplicaFacts {
 
 #[derive(Debug)]
 pub(super) struct PeerFacts {
-    /// It says that the master is down.
-    pub(super) says_down: bool,
-    /// When it last answered about the master.
-    pub(super) said_ms: i64,
-    /// Its vote, and the epoch of that vote.
-    pub(super) voted_for: Option<String>,
-    pub(super) voted_epoch: u64,
+    pub(super) answers: Answers,
     pub(super) hello_ms: i64,
 }
 
@@ -111,11 +140,10 @@ impl Instance {
             down_since_ms: 0,
             is_down: false,
             info_ms: 0,
-            role,
-            role_since_ms: now_ms,
+            role: Dated { value: role, since_ms: now_ms },
+            position: Dated { value: (role, None), since_ms: now_ms },
             replica: ReplicaFacts {
                 follows: None,
-                follows_since_ms: now_ms,
                 is_link_up: false,
                 link_down_ms: 0,
                 // Source: `SENTINEL_DEFAULT_SLAVE_PRIORITY`.
@@ -126,13 +154,7 @@ impl Instance {
                 is_given_up: false,
                 reconfigured_ms: 0,
             },
-            peer: PeerFacts {
-                says_down: false,
-                said_ms: now_ms,
-                voted_for: None,
-                voted_epoch: 0,
-                hello_ms: now_ms,
-            },
+            peer: PeerFacts { answers: Answers::new(now_ms), hello_ms: now_ms },
         }
     }
 

@@ -20,6 +20,7 @@
 //! info       reads INFO
 //! roles      the roles that servers report, and the correction of wrong ones
 //! hello      how Sentinels find each other and spread the newest configuration
+//! answers    what the other Sentinels say about the master, and their votes
 //! down       SDOWN and ODOWN
 //! vote       votes for the Sentinel that leads a failover
 //! failover/  the failover, step by step
@@ -43,6 +44,7 @@
 //!
 //! Source: `sentinel.c`.
 
+mod answers;
 mod calm;
 mod clients;
 mod config;

@@ -78,7 +78,7 @@ impl Sentinel {
                 match (asked, reply) {
                     (Asked::Ping, reply) => instance.link.pulse.record_reply(reply, now_ms),
                     (Asked::Info, Reply::Bulk(text)) => self.refresh(id, text, context),
-                    (Asked::IsMasterDown, reply) => instance.peer.hear(reply, now_ms),
+                    (Asked::IsMasterDown, reply) => instance.peer.answers.file(reply, now_ms),
                     // Source: `sentinelPublishReplyCallback`: what was refused is tried again soon.
                     (Asked::Hello, reply) if !matches!(reply, Reply::Error(_)) => {
                         instance.published_ms = now_ms;
@@ -95,19 +95,13 @@ impl Sentinel {
 
     /// Takes in what `INFO` says. Source: `sentinelRefreshInstanceInfo`.
     fn refresh(&mut self, id: Id, text: &[u8], context: &mut Context<'_>) {
-        let now_ms = self.now_ms;
         let info = Info::parse(text);
         let instance = self.group.get_mut(id);
-        let before = instance.run_id.clone();
-        if info.run_id.is_some() {
-            instance.run_id.clone_from(&info.run_id);
-        }
-        instance.replica.link_down_ms = info.link_down_ms;
-        instance.info_ms = now_ms;
-        if info.role == Some(Role::Replica) {
-            instance.take_facts(&info, now_ms);
-        }
-        if before.is_some() && info.run_id.is_some() && before != info.run_id {
+        // The events are the differences between the instance before and after this report.
+        let (old_run, old_role) = (instance.run_id.clone(), instance.role.value);
+        instance.observe(&info, self.now_ms);
+        let role = instance.role.value;
+        if old_run.is_some() && old_run != instance.run_id {
             self.event_about("+reboot", id, "", context);
         }
         if id == Id::Master {
@@ -115,9 +109,13 @@ impl Sentinel {
                 self.add_replica(*node, context);
             }
         }
-        let Some(role) = info.role else { return };
-        self.note_role(id, role, context);
-        if self.tilt_since_ms.is_some() {
+        if role != old_role {
+            let fits = id.configured_role() == Some(role);
+            let event = if fits { "+role-change" } else { "-role-change" };
+            let text = format!(" new reported role is {}", role.as_str());
+            self.event_about(event, id, &text, context);
+        }
+        if info.role.is_none() || self.tilt_since_ms.is_some() {
             return;
         }
         if let Id::Replica(at) = id {
@@ -141,13 +139,19 @@ impl Sentinel {
 }
 
 impl Instance {
-    /// Records the fields of a replica's `INFO`.
-    fn take_facts(&mut self, info: &Info, now_ms: i64) {
-        let facts = &mut self.replica;
-        if facts.follows != info.master {
-            facts.follows = info.master;
-            facts.follows_since_ms = now_ms;
+    /// Records a reply to `INFO`. A field that the reply lacks keeps its value.
+    fn observe(&mut self, info: &Info, now_ms: i64) {
+        self.info_ms = now_ms;
+        self.run_id = info.run_id.clone().or(self.run_id.take());
+        self.replica.link_down_ms = info.link_down_ms;
+        let Some(role) = info.role else { return };
+        self.role.observe(role, now_ms);
+        self.position.observe((role, info.master.filter(|_| role == Role::Replica)), now_ms);
+        if role == Role::Master {
+            return;
         }
+        let facts = &mut self.replica;
+        facts.follows = info.master;
         facts.is_link_up = info.is_link_up;
         facts.priority = info.priority.unwrap_or(facts.priority);
         facts.offset = info.offset.unwrap_or(facts.offset);

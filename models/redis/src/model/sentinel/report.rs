@@ -7,7 +7,7 @@ use std::ops::Range;
 use bytes::Bytes;
 
 use super::Sentinel;
-use super::instance::{Id, Instance, Reconfiguration, Role};
+use super::instance::{Id, Instance, Reconfiguration};
 use crate::model::address::{host, redis_port, sentinel_port};
 use crate::model::resp::Reply;
 use crate::model::session::info::{is_asked, product};
@@ -71,8 +71,8 @@ impl Sentinel {
             Id::Sentinel(_) => {
                 let peer = &instance.peer;
                 fields.add("last-hello-message", self.now_ms - peer.hello_ms);
-                fields.add("voted-leader", peer.voted_for.as_deref().unwrap_or("?"));
-                fields.add("voted-leader-epoch", peer.voted_epoch);
+                fields.add("voted-leader", peer.answers.vote().unwrap_or("?"));
+                fields.add("voted-leader-epoch", peer.answers.epoch_of_vote());
             }
         }
         fields.into_reply()
@@ -88,7 +88,7 @@ impl Sentinel {
             ("slave", matches!(id, Id::Replica(_))),
             ("sentinel", matches!(id, Id::Sentinel(_))),
             ("disconnected", instance.link.is_disconnected),
-            ("master_down", instance.peer.says_down),
+            ("master_down", instance.peer.answers.say_down()),
             ("failover_in_progress", is_master && self.group.failover.is_in_progress()),
             ("promoted", instance.replica.is_promoted),
             ("reconf_sent", reconfiguration == Reconfiguration::Sent),
@@ -128,9 +128,8 @@ impl Sentinel {
             info_ms => self.now_ms - info_ms,
         };
         fields.add("info-refresh", since_ms);
-        let role = if instance.role == Role::Master { "master" } else { "slave" };
-        fields.add("role-reported", role);
-        fields.add("role-reported-time", self.now_ms - instance.role_since_ms);
+        fields.add("role-reported", instance.role.value.as_str());
+        fields.add("role-reported-time", self.now_ms - instance.role.since_ms);
     }
 
     fn add_master(&self, fields: &mut Fields) {

@@ -19,22 +19,6 @@ enum Stray {
 }
 
 impl Sentinel {
-    /// Records the role that an instance reports, which may not be the expected one.
-    pub(super) fn note_role(&mut self, id: Id, role: Role, context: &mut Context<'_>) {
-        let instance = self.group.get_mut(id);
-        let (is_expected, text) = match (instance.role, role) {
-            (Role::Master, Role::Master) | (Role::Replica, Role::Replica) => return,
-            (Role::Replica, Role::Master) => (id == Id::Master, " new reported role is master"),
-            (Role::Master, Role::Replica) => {
-                instance.replica.follows_since_ms = self.now_ms;
-                (matches!(id, Id::Replica(_)), " new reported role is slave")
-            }
-        };
-        (instance.role, instance.role_since_ms) = (role, self.now_ms);
-        let event = if is_expected { "+role-change" } else { "-role-change" };
-        self.event_about(event, id, text, context);
-    }
-
     /// A replica reports that it is a master. Either it is the promoted one, or the Sentinel
     /// corrects it.
     pub(super) fn replica_is_master(&mut self, at: usize, context: &mut Context<'_>) {
@@ -60,10 +44,10 @@ impl Sentinel {
         let instance = &self.group.replicas[at];
         let (since_ms, grace_ms, event) = match stray {
             Stray::ActsAsMaster => {
-                (instance.role_since_ms, FALSE_MASTER_GRACE_MS, "+convert-to-slave")
+                (instance.role.since_ms, FALSE_MASTER_GRACE_MS, "+convert-to-slave")
             }
             Stray::FollowsAnother => (
-                instance.replica.follows_since_ms,
+                instance.position.since_ms,
                 self.settings.failover_timeout_ms(),
                 "+fix-slave-config",
             ),
@@ -80,7 +64,7 @@ impl Sentinel {
     /// `sentinelMasterLooksSane`.
     fn is_master_sane(&self) -> bool {
         let master = &self.group.master;
-        master.role == Role::Master
+        master.role.value == Role::Master
             && !master.is_down
             && !self.group.is_objectively_down
             && self.now_ms - master.info_ms < period::INFO * 2

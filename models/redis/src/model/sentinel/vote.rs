@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 
 use super::Sentinel;
+use super::answers::Answers;
 use crate::machine::Context;
 
 /// The name in a question that asks for no vote, and in an answer that has none. Source:
@@ -62,9 +63,9 @@ impl Sentinel {
     /// The names that the peers have voted for. As in Redis, these are the votes of the current
     /// epoch, even if the failover began in an earlier one.
     fn peer_ballots(&self) -> impl Iterator<Item = &str> {
-        let peers = self.group.sentinels.iter().map(|sentinel| &sentinel.peer);
-        let current = peers.filter(|peer| peer.voted_epoch == self.current_epoch);
-        current.filter_map(|peer| peer.voted_for.as_deref())
+        let peers = self.group.sentinels.iter().map(|sentinel| &sentinel.peer.answers);
+        let current = peers.filter(|peer| peer.epoch_of_vote() == self.current_epoch);
+        current.filter_map(Answers::vote)
     }
 
     /// The candidate with the most votes of peers, or this Sentinel if no peer has voted. The

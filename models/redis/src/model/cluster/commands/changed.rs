@@ -81,7 +81,7 @@ impl Cluster {
                 "To set a master the node must be empty and without assigned slots.",
             ));
         }
-        self.replicate(name);
+        self.appoint(name, turn);
         self.agenda.add(&[Chore::Review, Chore::Save]);
         Ok(Reply::OK)
     }
@@ -157,7 +157,8 @@ impl Cluster {
     /// Makes this node an empty master that knows no other node.
     fn leave_cluster(&mut self) {
         if self.is_replica() {
-            self.become_master();
+            self.set_master(self.myself.name);
+            self.direct_server();
             self.orders.push(Order::DeleteAllKeys);
         }
         self.reset_manual();

@@ -137,7 +137,7 @@ impl Cluster {
         if epoch > self.myself.config_epoch {
             self.claim_under(epoch);
         }
-        self.replace_master(turn);
+        self.appoint(self.myself.name, turn);
     }
 
     /// Valkey forgets its last election, so that the next one need not wait for that one to time out.

@@ -39,7 +39,7 @@ impl Cluster {
             self.bump_epoch();
             self.broadcast_pong(Audience::All, turn);
         } else if loses_last_slot && self.settings.allow_replica_migration {
-            self.follow(to);
+            self.follow(to, turn);
         }
     }
 

@@ -1,6 +1,7 @@
 //! When somebody is taken to be down.
 
 use super::*;
+use crate::model::sentinel::answers::tests::reply;
 use crate::model::sentinel::down::Peers;
 use crate::model::sentinel::link::Asked;
 
@@ -67,7 +68,7 @@ fn a_master_is_down_only_when_its_limit_is_past() {
         if let Some(sent_ms) = unanswered_since_ms {
             sentinel.group.master.link.pulse.record_ping(sent_ms);
         }
-        sentinel.group.master.role = role;
+        sentinel.group.master.role.value = role;
         assert_eq!(look(&mut sentinel, limit_ms), NOTHING);
         assert_eq!(look(&mut sentinel, limit_ms + 1), ["+sdown"]);
     }
@@ -78,11 +79,11 @@ fn the_answer_of_a_peer_counts_for_five_seconds() {
     let mut sentinel = lone_sentinel(0, 2);
     sentinel.group.master.link.pulse.record_ping(1);
     let peer = &mut sentinel.group.sentinels[0].peer;
-    (peer.says_down, peer.voted_for) = (true, Some("me".to_owned()));
+    peer.answers.file(&reply(1, "me", 0), NOW_MS);
     assert_eq!(look(&mut sentinel, 0), ["+sdown", "+odown"]);
     assert_eq!(look(&mut sentinel, 5000), NOTHING);
     assert_eq!(look(&mut sentinel, 5001), ["-odown"]);
-    assert_eq!(sentinel.group.sentinels[0].peer.voted_for, None);
+    assert_eq!(sentinel.group.sentinels[0].peer.answers.vote(), None);
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Votes: one for each epoch.
 
 use super::*;
+use crate::model::sentinel::answers::tests::reply;
 
 fn ask_for_vote(rig: &mut Rig, epoch: u64, id: &str) -> (String, i64) {
     let line = format!("SENTINEL is-master-down-by-addr 10.0.0.1 6379 {epoch} {id}");
@@ -61,7 +62,7 @@ fn with_votes(votes: &[(&str, u64)]) -> Sentinel {
     let mut sentinel = lone_sentinel(0, votes.len() as u16);
     sentinel.current_epoch = 7;
     for (other, (name, epoch)) in sentinel.group.sentinels.iter_mut().zip(votes) {
-        (other.peer.voted_for, other.peer.voted_epoch) = (Some((*name).to_owned()), *epoch);
+        other.peer.answers.file(&reply(0, name, *epoch as i64), NOW_MS);
     }
     sentinel
 }
