@@ -16,14 +16,14 @@ use fencepost_timeline::words::in_shell;
 use miette::{Report, miette};
 
 use self::about::{about, list};
-use super::{Ending, Failed, compare, hunt, new, output, progress, source};
+use super::{Ending, Failed, compare, hunt, output, progress, source};
 use crate::check::{
     self, Assumed, Check, CheckError, CheckReport, Choice, GroupReport, NoQuestion, Question,
     TextOptions, Trouble, UnknownLock, known_locks,
 };
 use crate::judge::Level;
 use crate::report::html::Besides;
-use crate::scenario::{Backend, Scenario};
+use crate::scenario::Scenario;
 
 #[derive(clap::Args)]
 pub struct Arguments {
@@ -32,7 +32,7 @@ pub struct Arguments {
     lock: Vec<PathBuf>,
     /// The servers that the lock runs on: a backend such as redis, sentinel, cluster, redlock or postgresql. The default is the usual backend
     /// of that lock. Without a lock, the command lists those that run on these servers.
-    #[arg(long, value_name = "SERVERS", value_parser = read_servers)]
+    #[arg(long, value_name = "SERVERS")]
     on: Option<String>,
     /// Sets an option of the library (timeout=10s), the length of the critical section (work=2s), the number of clients
     /// (clients=5), or a key of a scenario file (network.latency=5ms).
@@ -179,11 +179,10 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
     }
     let assumed: Assumed =
         arguments.assume.join(",").parse().map_err(|why| miette!("--assume: {why}"))?;
+    let servers = arguments.on.as_deref().map(Question::servers).transpose().map_err(explain)?;
     let locks = arguments.locks();
     let lock = match locks.as_slice() {
         [] => {
-            let servers =
-                arguments.on.as_deref().map(Question::servers).transpose().map_err(explain)?;
             output::to_stdout(|out| list(out, servers.as_ref()))?;
             return Ok(Ending::AsExpected);
         }
@@ -385,6 +384,7 @@ fn question(lock: &Path, arguments: &Arguments) -> Result<Question, Report> {
     let question =
         if is_file {
             if let Some(on) = &arguments.on {
+                let on = Question::servers(on).map_err(explain)?.as_str();
                 let help = format!("use `--set 'backend={{kind=\"{on}\"}}'`");
                 return Err(miette!(help = help, "`--on` does not apply to a scenario file"));
             }
@@ -407,9 +407,18 @@ fn explain(error: NoQuestion) -> Report {
         Some(similar) => format!("did you mean `{similar}`? "),
         None => String::new(),
     };
+    // The user may have named only the servers, as in `check @valkey`.
+    let servers = match &error {
+        NoQuestion::Lock(UnknownLock::Name { name, .. }) => {
+            match Question::servers(name.trim_start_matches('@')) {
+                Err(service @ NoQuestion::Lock(_)) => return miette!("{service}"),
+                other => other.ok(),
+            }
+        }
+        _ => None,
+    };
     let help = match &error {
-        NoQuestion::Lock(UnknownLock::Name { name, .. }) if Backend::named(name).is_some() => {
-            let servers = Backend::named(name);
+        _ if servers.is_some() => {
             let mut locks: Vec<String> = known_locks().into_iter().map(|it| it.name).collect();
             locks.retain(|lock| Question::about(lock, servers.as_ref(), &[]).is_ok());
             locks.order();
@@ -519,11 +528,6 @@ fn all(arguments: &Arguments) -> Result<Ending, Failed> {
     };
     output::text(arguments.out.as_deref(), &text)?;
     Ok(Ending::AsExpected)
-}
-
-/// Keeps the name as it is, since `mariadb` says more than its backend.
-fn read_servers(name: &str) -> Result<String, String> {
-    new::read_backend(name).map(|_| name.to_owned())
 }
 
 /// Reads `--run`.

@@ -268,6 +268,15 @@ fn a_plain_client_or_a_managed_service_is_refused_with_the_nearest_model() {
         ("redisson@ElastiCache", "`@sentinel`"),
         ("redis-py@memorydb", "aof-always"),
         ("upstash", "`@sentinel`"),
+        ("redisson@kubernetes", "`@sentinel`"),
+        ("lock4j", "check redisson"),
+        ("JdbcLockRegistry", "check lease-row"),
+        ("InterProcessSemaphoreMutex", "maxLeases=1"),
+        ("github.com/go-zookeeper/zk", "check zookeeper"),
+        ("rueidislock", "check set-nx-renewed"),
+        ("celery_once", "check set-nx-plain-del"),
+        ("redbeat", "check redis-py"),
+        ("tooz", "check redis-py"),
     ] {
         let error = Question::typed(typed, None, &[]).err().unwrap().to_string();
         assert!(error.contains(nearest), "{typed}: {error}");

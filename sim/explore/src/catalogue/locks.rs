@@ -171,9 +171,6 @@ pub fn find(name: &str, on: Option<&Backend>) -> Result<Found, UnknownLock> {
     // The path of a Go module ends with its major version.
     let name =
         name.rsplit_once("/v").filter(|it| it.1.parse::<u8>().is_ok()).map_or(name, |it| it.0);
-    if let Some(absent) = not_modelled(name) {
-        return Err(absent);
-    }
     let locks = &catalogue().locks;
     // Two entries may have one name, for different servers.
     let names: BTreeSet<&str> = locks.iter().flat_map(KnownLock::names).collect();
@@ -183,7 +180,8 @@ pub fn find(name: &str, on: Option<&Backend>) -> Result<Found, UnknownLock> {
     let is_meant = |lock: &&KnownLock| same.is_some_and(|same| lock.names().any(|it| it == same));
     let found: Vec<&KnownLock> = locks.iter().filter(is_meant).collect();
     let Some(first) = found.first() else {
-        return recipe(name, on).unwrap_or_else(|| {
+        // A lock comes first: `kubernetes` is a lock, and also a place where servers run.
+        return recipe(name, on).or_else(|| not_modelled(name).map(Err)).unwrap_or_else(|| {
             let mut all: Vec<&str> = names.into_iter().collect();
             Recipe::list().iter().for_each(|recipe| all.push(recipe.as_str()));
             let similar = near_miss(name, all).map(str::to_owned);
