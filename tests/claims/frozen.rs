@@ -1,4 +1,5 @@
-//! Users keep `story()` and `--format trace` as snapshots. `frozen/` has these texts as commit 71d8e5e1 wrote them.
+//! Users keep `story()` and `--format trace` as snapshots. `frozen/` has these texts as releases wrote them:
+//! commit 2e70023a those of the last test, and commit 71d8e5e1 the others.
 //!
 //! No tool writes the files, so `INSTA_UPDATE` cannot accept a change. A story that was false or lacked a deciding step
 //! has its new text in `frozen/corrected/`, and the changelog names that kind of change.
@@ -129,5 +130,32 @@ fn the_texts_of_thirty_further_runs_stay() {
     ] {
         let sale = of_corpus(name);
         is_unchanged_or_corrected(name, &sale, sale.seed);
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn the_texts_of_version_columns_renewals_and_named_moments_stay() {
+    for name in [
+        "curator-sequence-token",
+        "paused-holder-version",
+        "renewal-ends-at-error",
+        "renewal-ends-at-error-store-token",
+    ] {
+        let sale = of_corpus(name);
+        is_unchanged_or_corrected(name, &sale, sale.seed);
+    }
+    let [redis, sentinel, ..] = systems();
+    let restart = Fault::restart(Who::Master).at(When::KeySet);
+    for (name, sale) in [
+        (
+            "before-replication",
+            sentinel.with_faults([Fault::failover().at(When::BeforeReplication)]),
+        ),
+        ("key-set", redis.clone().with_faults([restart])),
+        ("long-work", redis.clone().with_work(15 * SECOND)),
+        ("version-column", redis.with_token(TokenFrom::Version).with_faults([long_pause()])),
+    ] {
+        is_unchanged_or_corrected(name, &sale, 0);
     }
 }

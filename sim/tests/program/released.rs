@@ -72,6 +72,12 @@ fn a_partition_from_the_rest_runs_as_it_did() {
     check_runs_of("71d8e5e", 1);
 }
 
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn scenarios_with_a_version_column_or_an_unsafe_token_run_as_they_did() {
+    check_runs_of("2e70023a", 7);
+}
+
 #[track_caller]
 fn check_runs_of(release: &str, count: usize) {
     let digests = text(&format!("digests-{release}.txt"));
@@ -139,6 +145,7 @@ fn a_half_done_hunt_is_shown_as_far_as_it_goes() {
         ("half-done-f941427", "48 of 120"),
         ("half-done-faa252e", "102 of 120"),
         ("half-done-71d8e5e", "39 of 120"),
+        ("half-done-2e70023a", "40 of 120"),
     ] {
         let merged = fencepost(&["merge", path(&released(name))]);
         assert_eq!(merged.status.code(), Some(130), "{}", stderr(&merged));
@@ -160,6 +167,7 @@ fn a_half_done_hunt_with_the_same_runs_is_resumed_and_ends_like_an_undivided_one
         ("half-done-f941427", 48),
         ("half-done-faa252e", 102),
         ("half-done-71d8e5e", 39),
+        ("half-done-2e70023a", 40),
     ] {
         let half_done = copy_of(name, "same");
         let resumed = resume(&half_done, "0..120");
@@ -250,6 +258,7 @@ fn the_answer_of_check_keeps_its_keys_and_their_types() {
     check_keys("check-f941427.json", &now);
     check_keys("check-faa252e.json", &now);
     check_keys("check-71d8e5e.json", &now);
+    check_keys("check-2e70023a.json", &now);
 }
 
 /// Runs `try` with two copies, in a folder that is relative to this crate.
@@ -280,6 +289,7 @@ fn the_answers_of_try_keep_their_keys_and_their_types() {
         check_keys(&format!("try-f941427/{name}.json"), &now);
         check_keys(&format!("try-faa252e/{name}.json"), &now);
         check_keys(&format!("try-71d8e5e/{name}.json"), &now);
+        check_keys(&format!("try-2e70023a/{name}.json"), &now);
     }
     let program = "env MINIMAL_REDIS=1 python3 -SB mistakes.py release-before-commit";
     let now = tried("../tests/real/gate", &format!("--repeat 1 --assume everyday -- {program}"));
@@ -287,6 +297,7 @@ fn the_answers_of_try_keep_their_keys_and_their_types() {
     check_keys("try-f941427/assume.json", &now);
     check_keys("try-faa252e/assume.json", &now);
     check_keys("try-71d8e5e/assume.json", &now);
+    check_keys("try-2e70023a/assume.json", &now);
 }
 
 #[test]
@@ -309,10 +320,10 @@ fn every_command_still_has_its_flags() {
         let run = fencepost(&[command, flag, "--help"]);
         run.status.success() || stderr(&run).contains(&format!("for '{flag} <"))
     };
-    let commands = ["62e1a38", "f941427", "faa252e", "71d8e5e"]
+    let commands = ["62e1a38", "f941427", "faa252e", "71d8e5e", "2e70023a"]
         .map(|it| text(&format!("flags-{it}.txt")))
         .concat();
-    assert_eq!(commands.lines().count(), 4 * 18);
+    assert_eq!(commands.lines().count(), 5 * 18);
     let lines = commands.lines().map(|line| line.split_once(' ').unwrap_or((line, "")));
     for command in BTreeSet::from_iter(lines.clone().map(|it| it.0)) {
         assert!(!is_known(command, "--no-such-flag"), "{command}");

@@ -25,6 +25,8 @@ pub fn tried(line: &str) -> Command {
         .replace("SELLER", SELLER)
         .replace("-- VOTER own", "--setup 'VOTER fill' --verify 'VOTER books' -- VOTER own")
         .replace("VOTER", "python3 -S voter.py")
+        .replace("-- QUEUER", "--setup 'QUEUER fill' --verify 'QUEUER books' -- QUEUER")
+        .replace("QUEUER", "python3 -S queuer.py")
         .replace("WORKER", "python3 -S worker.py")
         .replace("MISTAKE", "env MINIMAL_REDIS=1 python3 -SB ../../../tests/real/gate/mistakes.py")
         .replace(
@@ -118,6 +120,38 @@ fn released_plans_with_late_messages_and_outages_still_show_their_failures() {
         let plan = plans.join(format!("{name}.json"));
         let report = answer(tried(&format!("--plan {plan:?} {program}")).env("FORM", "pairs"));
         assert_eq!(report["level"], level, "{name} {program}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn released_plans_with_free_runs_tokens_and_znodes_keep_their_faults_and_results() {
+    let plans = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released/plans-2e70023a");
+    let again = folder("plans-2e70023a").join("again.json");
+    let faults = |file: &Path| {
+        let mut plan = read(file);
+        plan["faults"].as_array_mut().into_iter().flatten().for_each(|it| _ = it["comment"].take());
+        (plan["faults"].take(), plan["rounds"]["list"].take(), plan["run"].take())
+    };
+    for (name, broken, fixed) in [
+        ("free-run", "WORKER work", Some(("WORKER work token", "overlaps"))),
+        ("hold-silent", "SELLER work", None),
+        (
+            "moment-without-token",
+            "WORKER work token forgets",
+            Some(("WORKER work token", "overlaps")),
+        ),
+        ("round-rival-step", "VOTER own-stock one-vote", None),
+        ("round-znodes", "QUEUER blind", Some(("QUEUER versioned", "holds"))),
+    ] {
+        let plan = plans.join(format!("{name}.json"));
+        let level =
+            |rest: String| answer(&mut tried(&format!("--plan {plan:?} {rest}")))["level"].take();
+        assert_eq!(level(format!("--save-plan {again:?} -- {broken}")), "loses-data", "{name}");
+        assert_eq!(faults(&again), faults(&plan), "{name}");
+        if let Some((program, expected)) = fixed {
+            assert_eq!(level(format!("-- {program}")), expected, "{name} {program}");
+        }
     }
 }
 

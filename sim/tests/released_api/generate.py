@@ -30,6 +30,7 @@ RELEASES: list[str] = [
     "f9414278b82936c45e8af41d5b4b47c4a8d95e0c",
     "faa252e60aa893ca9bf2e52eb8fd872f82bd786f",
     "71d8e5e161b33cad31af5c9c25585e31b765a9c4",
+    "2e70023ab907ad5b2da001ce0c7d3556f2d598cc",
 ]
 # The crates that programs use. The others are public only through their re-exports.
 CRATES: list[str] = ["fencepost_models", "fencepost_faults", "fencepost"]
