@@ -12,6 +12,11 @@ OF_FOLDERS = (["exists"], ["create"])
 TAKING = ("SET", "SET INCR", "EXISTS SET")
 TAKING_PERMIT = "ZREMRANGEBYSCORE ZCARD ZADD PEXPIRE"
 RELEASING = "GET DEL"
+# The model's scripts for a permit, each with the library's script that has the same effect.
+SAME_EFFECT = {
+    "ZCOUNT ZREMRANGEBYSCORE ZADD PEXPIRE": TAKING_PERMIT,
+    "ZSCORE ZREMRANGEBYSCORE ZADD PEXPIRE": "ZREMRANGEBYSCORE ZSCORE ZADD PEXPIRE",
+}
 # The commands in each script that the servers know, by its hash.
 SCRIPTS: dict[str, str] = {}
 
@@ -77,6 +82,7 @@ def script_in_short(name: str, arguments: list[str]) -> str:
     if name == "SCRIPT":
         return ""
     commands = SCRIPTS.get(script if name == "EVALSHA" else hashlib.sha1(script.encode()).hexdigest(), "")
+    commands = SAME_EFFECT.get(commands, commands)
     if commands in TAKING:
         return f"take for {arguments[-1]} ms"
     if commands == TAKING_PERMIT:

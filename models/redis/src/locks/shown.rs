@@ -83,6 +83,8 @@ fn script(sent: &Sent<'_>, name: &str, words: &[&str], reply: Option<&Reply>) ->
         "redisson-unlock-write" => ("writeLock().unlock", release),
         "redisson-renew" | "redisson-renew-read" => ("RLock watchdog", renewal),
         "redisson-leave-queue" => ("RLock.tryLock", |_| "gives up, and leaves the queue".into()),
+        "redis-semaphore-acquire" => ("Semaphore.acquire", vote),
+        "redis-semaphore-refresh" => ("Semaphore refresh", renewal),
         "node-redlock-acquire" => ("redlock.acquire", vote),
         "set-nx-renew" | "redlock-extend" if sent.recipe == NodeRedlock::NAME => {
             ("lock.extend", renewal)

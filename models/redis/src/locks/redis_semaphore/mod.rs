@@ -11,8 +11,8 @@
 //! The semaphore is a sorted set. Each holder is a member, and its score is the time of the
 //! *client's* clock at which the client took or last refreshed its permit. How it behaves:
 //!
-//! * **A permit is free**: one script removes the expired members, counts the others, and adds the
-//!   client if there are fewer than N. The release removes the client.
+//! * **A permit is free**: one script adds the client if fewer than N members are unexpired, and
+//!   removes the expired ones. The release removes the client.
 //! * **No permit is free**: the client tries again every 10 ms. After 10 s `acquire()` throws, and the
 //!   caller calls it again.
 //! * **The answer is lost**: ioredis sends the script again. The client's member may already be in
