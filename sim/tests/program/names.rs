@@ -248,3 +248,34 @@ fn another_name_of_a_fault_or_a_backend_gives_the_same_result() {
         assumed("pause=1s,cut=2s,clock=3s,server-killed=never")
     );
 }
+
+#[test]
+fn servers_mean_the_same_after_on_and_after_an_at_sign() {
+    let here = folder("names/servers");
+    for (servers, code, said) in [
+        ("valkey", 0, "valkey-9"),
+        ("ElastiCache", 2, "`@sentinel`"),
+        ("memorydb", 2, "aof-always"),
+        ("kubernetes", 2, "client-go"),
+        ("nowhere", 2, "redis-sentinel"),
+    ] {
+        let on = fencepost(&here, &["check", "redisson", "--about", "--on", servers]);
+        assert_eq!(on, fencepost(&here, &["check", &format!("redisson@{servers}"), "--about"]));
+        assert_eq!(on.0, Some(code), "{on:?}");
+        assert!(on.1.contains(said) || on.2.contains(said), "{on:?}");
+    }
+    let (code, about, _) = fencepost(&here, &["check", "kubernetes", "--about"]);
+    assert!(code == Some(0) && about.contains("client-go"), "{about}");
+}
+
+#[test]
+fn a_file_without_a_title_keeps_its_name_under_other_settings() {
+    let here = folder("names/untitled");
+    fs::write(here.join("sale.toml"), "lock.recipe = 'none'").expect("writable");
+    for set in [&[][..], &["--set", "shop.stock=3"]] {
+        let run = [&["run", "./sale.toml", "--format", "json"], set].concat();
+        let (_, report, error) = fencepost(&here, &run);
+        let report: serde_json::Value = serde_json::from_str(&report).expect(&error);
+        assert_eq!(report["scenario"], "sale");
+    }
+}

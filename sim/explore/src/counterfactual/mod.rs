@@ -145,7 +145,7 @@ impl Counterfactual {
         let changes: Result<Vec<Change>, SettingError> =
             settings.iter().map(|setting| setting.apply(&mut document)).collect();
         let (changes, seed) = (changes?, seed.unwrap_or(as_is.seed));
-        let mut changed = Scenario::from_toml(&format!("{name} (changed)"), &document.to_string())?;
+        let mut changed = read_changed(name, &document)?;
         // A draw that names no kinds may have others with another setting of the servers.
         if draw(&document) == draw_before && changed.node_names() == as_is.node_names() {
             changed.random_faults.clone_from(&as_is.random_faults);
@@ -183,6 +183,13 @@ impl Counterfactual {
     }
 }
 
+/// Errors say that the text is no longer that of the file. A title that comes from the name does not.
+fn read_changed(name: &str, document: &DocumentMut) -> Result<Scenario, InvalidScenario> {
+    let text = document.to_string();
+    Scenario::from_toml(name, &text)
+        .or_else(|_| Scenario::from_toml(&format!("{name} (changed)"), &text))
+}
+
 fn document(name: &str, text: &str) -> Result<DocumentMut, SettingError> {
     text.parse().map_err(|error: toml_edit::TomlError| SettingError::BadValue {
         text: name.to_owned(),
@@ -209,7 +216,7 @@ pub fn read_with(name: &str, text: &str, settings: &[Setting]) -> Result<Scenari
     for setting in settings {
         setting.apply(&mut document)?;
     }
-    Ok(Scenario::from_toml(&format!("{name} (changed)"), &document.to_string())?)
+    Ok(read_changed(name, &document)?)
 }
 
 impl Compared {

@@ -37,7 +37,7 @@ const HEAD: &str = "\
 <!-- Written by `fencepost schema --format markdown`. -->
 # Keys of a scenario file
 
-A scenario file is [TOML](https://toml.io). It needs a `title` and a `lock.recipe`, and most locks need a
+A scenario file is [TOML](https://toml.io). It needs a `lock.recipe`, and most locks need a
 `backend.kind`. This page lists all keys. `fencepost schema` writes the same list as a JSON schema, with which
 an editor completes and checks keys.
 
@@ -119,7 +119,7 @@ pub fn schema() -> Value {
     }
     root["$schema"] = json!("http://json-schema.org/draft-07/schema#");
     root["title"] = json!("A scenario of fencepost");
-    root["required"] = json!(["title", "lock"]);
+    root["required"] = json!(["lock"]);
     root
 }
 

@@ -83,7 +83,7 @@ fn keys() {
             ("an unknown key, nothing like it", good_and("[shop]\nwarehouse = 3")),
             ("a very long key", good_and(&format!("[shop]\n{} = 3", "x".repeat(10_000)))),
             ("a key with a line feed", good_and("[shop]\n\"a\\nb\\u001b[31m\" = 3")),
-            ("title and lock are missing", "seed = 7".into()),
+            ("lock is missing", "seed = 7".into()),
             ("recipe is missing", GOOD.replace("recipe =", "ttl = \"5s\" #")),
             ("a setting of another recipe", good_and("poll = \"1s\"").replace("set-nx", "none")),
             ("a fault without its keys", good_and("[[faults]]\nkind = \"delay\"")),

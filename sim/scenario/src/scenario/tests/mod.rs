@@ -246,3 +246,19 @@ fn a_message_that_nobody_sends_is_told_and_no_error() {
     assert_eq!(holding("evalsha"), [""; 0]);
     assert_eq!(holding("foo"), ["faults.message: no message has the name `foo`"]);
 }
+
+#[test]
+fn a_file_without_a_title_takes_its_name() {
+    for (name, title) in [
+        ("flash-sale.toml", "flash-sale"),
+        ("../locks/v1.2.toml", "v1.2"),
+        (r"C:\locks\sale", "sale"),
+        ("two\nlines.toml", "two lines"),
+        (".toml", "untitled"),
+        ("", "untitled"),
+    ] {
+        let read = Scenario::from_toml(name, "lock.recipe = 'none'").unwrap();
+        assert_eq!(read.title, title);
+        assert_eq!(Scenario::from_toml("copy.toml", &read.to_toml()).unwrap(), read);
+    }
+}

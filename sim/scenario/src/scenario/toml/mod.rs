@@ -38,7 +38,6 @@ use crate::keys::{MILLISECOND, read_line};
 
 /// The shortest file that is a scenario.
 const LEAST: &str = "a scenario needs at least:\n\
-                     title = \"What it shows, in one line\"\n\
                      backend.kind = \"redis\"\n\
                      lock.recipe = \"set-nx\"\n\
                      and for a hunt that tries faults:\n\
@@ -46,7 +45,7 @@ const LEAST: &str = "a scenario needs at least:\n\
 
 impl Scenario {
     /// Reads a scenario from TOML. `name` is the name of the text in error messages, for example a
-    /// file name.
+    /// file name. A text without a `title` takes that name, without its folder and `.toml`.
     ///
     /// ```
     /// use fencepost::scenario::Scenario;
@@ -126,7 +125,7 @@ impl Scenario {
             return Err(invalid(vec![too_long(text)]));
         }
         let document = Document::parse(text).map_err(invalid)?;
-        let scenario = read(document.root(), code, others);
+        let scenario = read(document.root(), name, code, others);
         let problems = document.into_problems();
         if problems.is_empty() { Ok(scenario) } else { Err(invalid(problems)) }
     }
@@ -180,8 +179,8 @@ impl Scenario {
 
 /// The keys above all sections.
 fn top(keys: &mut Keys<'_, '_>, it: &mut Scenario) {
-    let example = "title = \"What it shows, in one line\"";
-    keys.required("title", "what the scenario shows", TITLE, &mut it.title, example);
+    let title = "what the scenario shows; without it, the name of the file";
+    keys.shown("title", title, TITLE, &mut it.title);
     keys.key("explain", "what happens, why, and how to prevent it", EXPLANATION, &mut it.explain);
     keys.key("cures", "the scenarios whose failure this one cures", Cures, &mut it.cures);
     keys.shown("seed", "decides all random choices of a run", 0..=u64::MAX, &mut it.seed);
@@ -211,6 +210,13 @@ impl Scenario {
     }
 }
 
+/// The folder is left out, so that a scenario is the same from wherever it is read.
+fn title_of_file(path: &str) -> Option<String> {
+    let file = path.rsplit(['/', '\\']).next()?;
+    let title = file.strip_suffix(".toml").unwrap_or(file).replace(char::is_control, " ");
+    (!title.trim().is_empty()).then_some(title)
+}
+
 fn too_long(text: &str) -> Problem {
     Problem {
         span: 0..0,
@@ -223,7 +229,7 @@ fn too_long(text: &str) -> Problem {
 
 /// Reads a whole file. An invalid value is reported and replaced by its default. A user's own code comes from `code`.
 /// `others` are nodes that the scenario itself does not have.
-fn read(mut root: Table<'_>, code: Option<&Scenario>, others: &[String]) -> Scenario {
+fn read(mut root: Table<'_>, name: &str, code: Option<&Scenario>, others: &[String]) -> Scenario {
     let invariants = code.map(|code| code.invariants.clone()).unwrap_or_default();
     let mut scenario = Scenario { invariants, ..Scenario::default() };
     if root.is_empty() {
@@ -234,6 +240,7 @@ fn read(mut root: Table<'_>, code: Option<&Scenario>, others: &[String]) -> Scen
         );
         return scenario;
     }
+    scenario.title = title_of_file(name).unwrap_or(scenario.title);
     top(&mut Keys::reading(&mut root), &mut scenario);
     scenario.length = super::Length::given(scenario.duration);
     let backend = root.get("backend");

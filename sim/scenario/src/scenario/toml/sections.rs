@@ -42,7 +42,10 @@ pub fn sections() -> Vec<Section> {
         form: Some((key, name)),
         ..one(path, meaning, keys)
     };
-    let mut all = vec![one("", "the scenario", super::rows(&Scenario::default()))];
+    let mut top = super::rows(&Scenario::default());
+    // The default of the title differs from file to file.
+    top.iter_mut().filter(|row| row.name == "title").for_each(|row| row.value = None);
+    let mut all = vec![one("", "the scenario", top)];
     all.extend(Backend::list().iter().map(|it| {
         let meaning = "the servers that keep the lock";
         form("backend", meaning, ("kind", it.as_str()), backend::rows(it, &Deployment::default()))
