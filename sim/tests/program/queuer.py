@@ -14,6 +14,7 @@ from struct import pack, unpack_from
 STOCK = 8
 CREATE, DELETE, GET_DATA, SET_DATA, GET_CHILDREN, MULTI, CLOSE = 1, 2, 4, 5, 8, 14, -11
 SEQUENTIAL, EPHEMERAL = 2, 1
+END = -1
 task = sys.argv[1]
 
 
@@ -67,7 +68,7 @@ def sell() -> int:
         steps = [(SET_DATA, write), (CREATE, new_znode(b"/orders/n", flags=SEQUENTIAL))]
         # Like a pool of connections, it writes in another session than that of its lock.
         writer = Session()
-        writer.call(MULTI, b"".join(pack(">i?i", it, False, -1) + body for it, body in steps) + pack(">i?i", -1, True, -1))
+        writer.call(MULTI, b"".join(pack(">i?i", it, it == END, -1) + body for it, body in [*steps, (END, b"")]))
         writer.call(CLOSE)
     session.call(DELETE, sized(own) + pack(">i", -1))
     session.call(CLOSE)
