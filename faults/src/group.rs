@@ -31,8 +31,8 @@ groups! {
     NONE: "none", "no fault", &[], None;
     PAUSE: "pause", "process pause", &[Pause], CLIENTS;
     CRASH: "crash", "client crash", &[Crash, PowerLoss], CLIENTS;
-    NETWORK: "network-cut", "network cut or delay", &[Partition, OneWayPartition, Delay, HoldMessage, DropConnection], None;
-    PARTITION: "partition", "network cut", &[Partition], None;
+    NETWORK: "network-cut", "partition or delay", &[Partition, OneWayPartition, Delay, HoldMessage, DropConnection], None;
+    PARTITION: "partition", "partition", &[Partition], None;
     DELAY: "delay", "slow network", &[Delay], None;
     DROP_CONNECTION: "drop-connection", "connection reset", &[DropConnection], None;
     LATE_WRITE: "late-write", "late write", &[HoldMessage, Pause], CLIENTS;

@@ -157,7 +157,7 @@ kinds! {
         detail: Detail::None,
         end: End::Later,
         hit: ("packet", "packets", "blocked"),
-        clause: "the network cuts {one} off from {other}{lasting}",
+        clause: "a partition separates {one} from {other}{lasting}",
         fits_real_servers: true,
     }
     /// No packet passes from the first group to the second.

@@ -132,7 +132,7 @@ fn a_student_solves_tasks_and_takes_the_run_along() {
     pause_after_the_read(&browser);
     browser.until("document.querySelector('#task.done')");
     let headline = text(&browser, "#headline");
-    assert_eq!(headline, "The only piece is sold twice.");
+    assert_eq!(headline, "The only item is sold twice.");
     browser.until(LOOKED);
     let others = text(&browser, "#others");
     assert!(others.contains(" lose data") && !others.contains(": 0 lose"), "{others}");

@@ -166,7 +166,7 @@ fn the_first_screen_tells_the_story() {
         for page in &pages {
             browser.open(page);
             let headline = browser.run("return document.querySelector('h1').innerText");
-            let said = "two buyers hold the lock at once, and the only piece is sold twice.";
+            let said = "two buyers hold the lock at once, and the only item is sold twice.";
             assert!(headline.as_str().is_some_and(|text| text.ends_with(said)), "{headline}");
             let cut = browser.run(
                 "const seen = ['h1', '.steps-over-time'];

@@ -78,7 +78,7 @@ pub fn controls(
         ("lock", scenario.lock.lease_key(), lease_words(scenario).label),
         ("shop", "work", "Work time"),
         ("shop", "buyers", "Buyers"),
-        ("shop", "stock", "Pieces for sale"),
+        ("shop", "stock", "Items for sale"),
         ("shop", "fencing", "Fencing"),
         ("", "seed", "Seed"),
     ]);

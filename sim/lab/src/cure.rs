@@ -102,7 +102,7 @@ fn still_works(first: &Outcome, outcome: &Outcome) -> Result<(), String> {
     if new.initial > 0 && new.sold * 2 < old.sold.min(new.initial).max(1) {
         return Err(match new.sold {
             0 => "The shop sells nothing".to_owned(),
-            sold => format!("The shop sells only {sold} of {} pieces", new.initial),
+            sold => format!("The shop sells only {sold} of {} items", new.initial),
         });
     }
     Ok(())

@@ -55,7 +55,7 @@ pub fn why(scenario: &Scenario, outcome: &Outcome) -> Option<(&'static str, Stri
 fn miss(scenario: &Scenario, outcome: &Outcome, fault: &FaultOutcome, begin: RecordId) -> String {
     let history = &outcome.run.history;
     if history.notes().any(|it| it.0 < begin && matches!(it.2, Note::WriteTaken { after: 0, .. })) {
-        return "The last piece is sold before the fault begins".to_owned();
+        return "The last item is sold before the fault begins".to_owned();
     }
     let (kind, hit) = (fault.fault.kind(), moments::clients(scenario, &fault.fault));
     let resumes = fault.began_at.zip(fault.fault.length).map(|(at, length)| at + length);

@@ -127,7 +127,7 @@ fn cause(change: &str, edited: &Edited) -> String {
         "lock" | "lock.recipe" => format!("with the lock `{value}`"),
         "servers" | "backend.kind" => format!("on `{value}`"),
         "shop.buyers" => format!("with {value} {}", if value == "1" { "buyer" } else { "buyers" }),
-        "shop.stock" => format!("with {value} {}", if value == "1" { "piece" } else { "pieces" }),
+        "shop.stock" => format!("with {value} {}", if value == "1" { "item" } else { "items" }),
         "shop.work" => format!("if the work of a buyer takes {}", with_space(value)),
         "shop.token_from" if value == "version" => {
             "if the store checks a version column".to_owned()

@@ -126,7 +126,7 @@ fn is_cure(edited: &Edited, task: &Task, outcome: &Outcome) -> Option<Goal> {
     }
     Some(match other_runs(edited, began, task, outcome) {
         Ok(runs) => Goal { text: format!("Also in {runs} runs with other timing"), is_met: true },
-        Err(why) => Goal { text: format!("No cure yet. {why}."), is_met: false },
+        Err(why) => Goal { text: format!("No fix yet. {why}."), is_met: false },
     })
 }
 

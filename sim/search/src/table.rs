@@ -41,7 +41,7 @@ const fn clock(in_words: &'static str, act: Act, target: Target) -> Row {
 /// A longer pause or delay mostly does the harm of a shorter one, so few sizes are enough.
 pub const PAUSE: Row = margin("pause", "a process pause of", Act::Pause, 4);
 /// TCP doubles its wait after each lost packet. So these sizes meet each of its tries.
-pub const CUT: Row = margin("cut", "a network cut of", Act::Cut, 2);
+pub const CUT: Row = margin("cut", "a network partition of", Act::Cut, 2);
 pub const SERVER_AHEAD: Row = clock("a server's clock step of", Act::ClockAhead, Target::Master);
 pub const LATE_WRITE: Row = margin("late-write", "a write that is late by", Act::LateWrite, 4);
 
@@ -97,7 +97,7 @@ const SESSIONS_ENDED: Length = Length { percent_of_lease: 100, percent_of_turn: 
 
 pub const CUT_OFF: Row = Row {
     sizes: Sizes::Each(&[REPLACED, SESSIONS_ENDED]),
-    ..of_master("master-cut-off", "a master that is cut off", Act::CutWithClient)
+    ..of_master("master-cut-off", "a partitioned master", Act::CutWithClient)
 };
 
 const FOLLOWER_CUT_OFF: Row = Row {
@@ -105,7 +105,7 @@ const FOLLOWER_CUT_OFF: Row = Row {
     target: Target::Follower,
     sizes: Sizes::Each(&[SESSIONS_ENDED]),
     needs: &[Need::Quorum, Need::Successor],
-    ..Row::named("follower-cut-off", "a follower that is cut off")
+    ..Row::named("follower-cut-off", "a partitioned follower")
 };
 
 /// The client stops with a token that only the old master knows. The new master gives the same

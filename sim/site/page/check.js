@@ -73,7 +73,7 @@ async function check(question) {
   try {
     const whole = await simulator.ask("check", requestOf(question), (early) => {
       show(JSON.parse(early));
-      say("Trying cures…", true);
+      say("Trying fixes…", true);
     }).then((response) => response.json());
     if (current !== own) return;
     show(whole);

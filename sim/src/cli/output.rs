@@ -27,7 +27,7 @@ pub fn explanation(
     let painter = &mut Painter { out: &mut page, colour, width: width() };
     let timeline = format!("{replay} --full");
     let commands =
-        [Some(("replay", replay)), cure.map(|it| ("cure", it)), Some(("timeline", &timeline))];
+        [Some(("replay", replay)), cure.map(|it| ("fix", it)), Some(("timeline", &timeline))];
     fencepost_timeline::explain::write(painter, scenario, outcome)
         .and_then(|()| commands.iter().flatten().try_for_each(|it| painter.command(it.0, it.1)))
         .map_err(io::Error::other)?;

@@ -3,6 +3,7 @@
 use fencepost_faults::FaultKind;
 
 use super::exhaust::read_kind;
+use super::scenarios::listed_title;
 use crate::corpus::Known;
 use crate::scenario::{Backend, Scenario};
 
@@ -65,7 +66,8 @@ pub struct Entry<'s> {
 
 impl<'s> Entry<'s> {
     pub fn new(known: &'s Known, scenario: &'s Scenario) -> Self {
-        let mut texts = vec![known.group, known.name, &scenario.title, &scenario.explain];
+        let listed = listed_title(scenario);
+        let mut texts = vec![known.group, known.name, &scenario.title, &listed, &scenario.explain];
         texts.extend(scenario.expect.iter().flatten().map(|kind| kind.as_str()));
         Self { known, scenario, words: words_of(&texts.join(" ")) }
     }

@@ -416,7 +416,7 @@ fn the_lines_that_scripts_read_are_the_same_under_the_steps_and_under_the_timeli
             [&steps, &timeline].map(|it| it.lines().rfind(|it| it.starts_with(label)).unwrap());
         assert_eq!(one, other);
     }
-    assert!(steps.contains("cure      fencepost run redlock-clock-jump-store-token\n"), "{steps}");
-    assert!(!run(&["--set", "lock.ttl=9s"]).contains("cure      "));
+    assert!(steps.contains("fix       fencepost run redlock-clock-jump-store-token\n"), "{steps}");
+    assert!(!run(&["--set", "lock.ttl=9s"]).contains("fix       "));
     assert_eq!(fencepost(&["run", "race", "--full", "--format", "json"]).status.code(), Some(2));
 }

@@ -9,13 +9,13 @@ use rustix::process::{Pid, Signal, kill_process};
 use super::{command, fencepost, folder, path, seed, stderr};
 
 /// A lab that runs. It ends with the test, also if an assertion fails.
-struct Running {
+pub struct Running {
     process: Child,
     address: String,
 }
 
 impl Running {
-    fn start(scenario: &str) -> Self {
+    pub fn start(scenario: &str) -> Self {
         let mut command = command(&["lab", scenario, "--no-open"]);
         let process =
             command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("it starts");
@@ -30,7 +30,7 @@ impl Running {
     }
 
     /// Sends a request, and reads no answer yet.
-    fn ask(&self, request: &str, body: &str) -> TcpStream {
+    pub fn ask(&self, request: &str, body: &str) -> TcpStream {
         let mut stream = TcpStream::connect(&self.address).expect("it listens");
         let (host, length) = (&self.address, body.len());
         write!(
@@ -58,7 +58,7 @@ impl Drop for Running {
     }
 }
 
-fn read(mut stream: TcpStream) -> String {
+pub fn read(mut stream: TcpStream) -> String {
     let mut answer = String::new();
     stream.read_to_string(&mut answer).expect("an answer");
     answer

@@ -28,6 +28,7 @@ mod try_program;
 mod try_search;
 mod virtual_time;
 mod waits;
+mod words;
 
 use std::fs;
 use std::path::{Path, PathBuf};

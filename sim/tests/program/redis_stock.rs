@@ -61,8 +61,8 @@ fn check_finds_the_lost_deduction_and_advises_the_update() {
 fn check_offers_no_token_for_a_stock_in_redis() {
     for lock in ["redisson@sentinel", "redis-py", "conditional-update@cluster"] {
         let about = line(&format!("check {lock} --set stock_in=redis --about"));
-        let cures = Vec::from_iter(stdout(&about).lines().filter(|it| it.starts_with("Cure: ")));
-        assert!(cures.contains(&"Cure: store decides each sale"), "{cures:?}");
+        let cures = Vec::from_iter(stdout(&about).lines().filter(|it| it.starts_with("Fix: ")));
+        assert!(cures.contains(&"Fix: store decides each sale"), "{cures:?}");
         let is_token =
             |it: &&str| ["token", "czxid", "version"].iter().any(|word| it.contains(word));
         assert!(!cures.iter().any(is_token), "{cures:?}");

@@ -54,7 +54,9 @@ fn a_wrong_address_can_be_corrected_and_a_seed_be_chosen_without_a_mouse() {
     browser.until(&format!("{QUIET} && !document.getElementById('refusal').hidden"));
     assert_eq!(browser.run("return document.getElementById('save-file').disabled"), true);
     browser.run("location.hash = '#race&text=title%3'");
-    browser.until("document.getElementById('refusal').innerText.startsWith('The address is cut')");
+    browser.until(
+        "document.getElementById('refusal').innerText.startsWith('The address is incomplete')",
+    );
     browser.run("location.hash = '#paused-holder&add=pause+node=buyer-1+at=2s+for=15s'");
     browser.until(&format!("{QUIET} && document.querySelector('#task.done') && {LOOKED}"));
     assert_eq!(browser.run("return document.getElementById('save-file').disabled"), false);

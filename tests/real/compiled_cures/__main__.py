@@ -88,7 +88,7 @@ OTHER_LANGUAGE = re.compile(
 def printed(question):
     """Returns the code of each cure."""
     about = subprocess.check_output([sys.argv[1], "check", *question.split(), "--about"], text=True)
-    cures = re.findall(r"^Cure: (.*)\n((?:  .*\n)+)", about, re.M)
+    cures = re.findall(r"^Fix: (.*)\n((?:  .*\n)+)", about, re.M)
     assert cures, f"{question} has no cure"
     return {name: textwrap.dedent(code) for name, code in cures}
 

@@ -82,7 +82,7 @@ def printed(question):
     """Returns the code of each cure."""
     command = [sys.argv[1], "check", *question.split(), "--about"]
     about = subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout
-    return {name: textwrap.dedent(code) for name, code in re.findall(r"^Cure: (.*)\n((?:  .*\n)+)", about, re.M)}
+    return {name: textwrap.dedent(code) for name, code in re.findall(r"^Fix: (.*)\n((?:  .*\n)+)", about, re.M)}
 
 
 def check_and_set() -> str:

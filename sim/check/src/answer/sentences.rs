@@ -89,8 +89,11 @@ impl CheckReport {
             .margins
             .iter()
             .any(|it| it.fault == fault && it.is_store_timeout && it.breaks_from() == Some(breaks));
-        let fault =
-            if fault == "clock" { "clock step".to_owned() } else { fault.replace('-', " ") };
+        let fault = match fault {
+            "clock" => "clock step".to_owned(),
+            "cut" => "partition".to_owned(),
+            name => name.replace('-', " "),
+        };
         Some(format!(
             "A {fault} breaks the lock from {}{}, and your limit is {}.",
             about(breaks),

@@ -22,7 +22,7 @@ pub const NO_FIX: &str = "The search for a fix has used up its budget of events,
 
 pub fn untried(changes: &[&str]) -> String {
     format!(
-        "The cures have used up their budget of events, so these were not tried: {}.",
+        "The fixes have used up their budget of events, so these were not tried: {}.",
         changes.join("; ")
     )
 }

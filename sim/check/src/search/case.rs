@@ -186,7 +186,7 @@ impl Case {
                 format!("without any fault, {}", self.short_cause.as_deref().unwrap_or(effect))
             }
             _ if name != self.name => {
-                format!("{in_words}, with a slow or cut-off client, {effect}")
+                format!("{in_words}, with a slow or partitioned client, {effect}")
             }
             Some(Condition::Down { down, servers, .. }) => {
                 let fault = if name == KILLED.name { "an outage" } else { "a power loss" };
@@ -208,7 +208,7 @@ impl Case {
     /// Says how a run differs from the other runs of the case.
     fn detail(&self, shown: &Shown, servers: usize) -> String {
         if shown.row.name != self.name {
-            return format!("{}, while a client is slow or cut off", shown.row.in_words);
+            return format!("{}, while a client is slow or partitioned", shown.row.in_words);
         }
         let detail = shown.row.detail.replace("{size}", &about(millis(shown.size)));
         if shown.targets > 1 && detail.starts_with("down") {

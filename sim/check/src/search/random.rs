@@ -119,9 +119,7 @@ pub fn random_runs(
             } else {
                 crate::answer::groups::delays(known.assumed)
             };
-            let faults: Vec<String> = fired
-                .map(|it| format!("`{}`", fencepost_faults::in_words(&it.fault.action)))
-                .collect();
+            let faults: Vec<String> = fired.map(|it| format!("`{}`", it.fault.action)).collect();
             let faults = if faults.is_empty() {
                 "ordinary operation".to_owned()
             } else {

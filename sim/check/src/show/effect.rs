@@ -222,7 +222,7 @@ pub fn useless(effects: &[Effect<'_>]) -> Vec<String> {
     let lines = [
         line("These repair nothing", |it| it.finishes_work && it.level != Level::NotJudged),
         line("Not judged", |it| it.finishes_work && it.level == Level::NotJudged),
-        line("No cure, since no order is finished", |it| !it.finishes_work),
+        line("No fix, since no order is finished", |it| !it.finishes_work),
     ];
     lines.into_iter().flatten().collect()
 }

@@ -49,7 +49,7 @@ pub fn page_body(
         @for remark in brief::remarks(report) { p { (remark) } }
         p class="dim" {
             "Everyday: delays of up to 1 s, a crashed client, a reset connection. Outages: a server or a machine fails. "
-            "Long delays: pauses, network cuts, clock steps and late writes above 1 s. " (prose(brief::SCOPE))
+            "Long delays: pauses, partitions, clock steps and late writes above 1 s. " (prose(brief::SCOPE))
         }
         @for (heading, fix) in advice::fixes(report) {
             p { b { (prose(&heading)) } }

@@ -234,7 +234,7 @@ fn commands(
     let label =
         if is_confirmed { ", and the check that passes" } else { ", and the check of the fix" };
     let passing = advice::passing(report).map(|it| (it, label));
-    let next = passing.or_else(|| Some((shown(cure?), ", and the check with that cure")));
+    let next = passing.or_else(|| Some((shown(cure?), ", and the check with that fix")));
     lines.extend(next.iter().map(|it| it.0.trim_start().to_owned()));
     if !lines.is_empty() {
         let more = next.map_or("", |it| it.1);

@@ -147,7 +147,7 @@ fn a_change_that_finishes_no_work_is_no_cure() {
     assert!(!idle.finishes_work && idle.level != Level::Holds);
     assert!(!report.cures.last().unwrap().finishes_work);
     let text = cures_text(&report, &TextOptions::default()).replace('\n', " ");
-    let (_, useless) = text.split_once("No cure, since no order is finished:").unwrap();
+    let (_, useless) = text.split_once("No fix, since no order is finished:").unwrap();
     assert!(
         ["store checks", "store issues", "client checks"].iter().all(|it| useless.contains(it)),
         "{text}"

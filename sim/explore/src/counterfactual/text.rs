@@ -203,7 +203,7 @@ fn verdict<W: Write>(painter: &mut Painter<'_, W>, compared: &Compared) -> fmt::
     painter.paragraph(&label("result"), level.style().bold(), &said)?;
     let unsold = (books.sold == 0).then_some(Untested::NothingSold);
     if let Some(untested) = untested_by(scenario, changed).or(unsold) {
-        let remark = format!("the changed run proves no cure: {}", untested.in_words());
+        let remark = format!("the changed run proves no fix: {}", untested.in_words());
         painter.paragraph(&label(""), AnsiColor::Yellow.on_default(), &remark)?;
     }
     if !gone.is_empty() && compared.idle_faults() > 0 {

@@ -8,13 +8,13 @@ function toAddress({ from, name, text, changes }) {
   return `#${[...start, ...changes].map(pack).join("&")}`;
 }
 
-// Throws an error for the user if the address is cut inside an escape.
+// Throws an error for the user if the address ends inside an escape.
 function partsOf(address) {
   return address.slice(1).split("&").map((part) => {
     try {
       return unpack(part);
     } catch {
-      throw new Error(`The address is cut or damaged in its part "${part.length > 40 ? `…${part.slice(-40)}` : part}". Copy the whole address again, or remove that part.`);
+      throw new Error(`The address is incomplete or damaged in its part "${part.length > 40 ? `…${part.slice(-40)}` : part}". Copy the whole address again, or remove that part.`);
     }
   });
 }

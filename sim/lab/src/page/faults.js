@@ -24,7 +24,7 @@ class FaultList {
     const texts = JSON.stringify(offers);
     if (texts === this.texts) return;
     this.texts = texts;
-    this.offers.replaceChildren(...grouped(offers.map(({ text, fault, group }) => ({ text, group: group.replace("partition", "cut"), value: fault }))));
+    this.offers.replaceChildren(...grouped(offers.map(({ text, fault, group }) => ({ text, group, value: fault }))));
   }
 
   // Another scenario begins with its first moment.

@@ -25,7 +25,7 @@ fn an_attempt_that_misses_says_why() {
         (
             "pause node=buyer-1 for=15s",
             "write-taken",
-            "The last piece is sold before the fault begins",
+            "The last item is sold before the fault begins",
         ),
         ("pause node=buyer-1 for=5s", "stock-seen", "The lease of 10 s outlasts the pause of 5 s"),
         ("pause node=buyer-1 for=59s", "stock-seen", "The run ends after 60 s, before buyer-1"),
@@ -142,7 +142,7 @@ fn an_attack_that_breaks_the_token_under_any_seed_opens_the_last_task_again() {
             &[&cured[..], &[&fault("crash node=redis for=100ms", event)]].concat(),
         )
     };
-    assert!(attacked("stock-seen")["goals"].to_string().contains("No cure yet. With seed"));
+    assert!(attacked("stock-seen")["goals"].to_string().contains("No fix yet. With seed"));
     assert_eq!(attacked("acquired")["attempt"], "You broke the token.");
 }
 

@@ -202,7 +202,7 @@ fn the_last_task_refuses_what_earlier_lessons_have_refuted() {
         (&["lock=pg-advisory"], "`expiry`"),
         (&["lock=setnx-expire", "shop.fencing=reads-and-writes"], "`expiry`"),
         (&["lock.token=value", "shop.fencing=reads-and-writes"], "`paused-holder`"),
-        (&["lock=consul-lock"], "No cure yet"),
+        (&["lock=consul-lock"], "No fix yet"),
         (&["lock=set-nx", "shop.fencing=writes"], "`writes-alone`"),
         (&["lock=zookeeper", "shop.fencing=writes"], "`writes-alone`"),
     ] {
@@ -253,14 +253,14 @@ fn luck_solves_no_task() {
         assert_eq!(is_solved, false, "{changes:?}");
         goal
     };
-    assert_eq!(open(&["lock.recipe=zookeeper"]), "No cure yet. The fault misses the holder.");
+    assert_eq!(open(&["lock.recipe=zookeeper"]), "No fix yet. The fault misses the holder.");
     assert_eq!(
         open(&["shop.lease_check=before-write"]),
-        "No cure yet. If the fault begins right after buyer-1 checks its lease, the shop sells more than it has."
+        "No fix yet. If the fault begins right after buyer-1 checks its lease, the shop sells more than it has."
     );
-    assert_eq!(open(&["duration=1s"]), "No cure yet. The shop sells nothing.");
+    assert_eq!(open(&["duration=1s"]), "No fix yet. The shop sells nothing.");
     let slow_poll = open(&["lock.poll=20s"]);
-    assert!(slow_poll.starts_with("No cure yet. If each fault is 30 s longer, "), "{slow_poll}");
+    assert!(slow_poll.starts_with("No fix yet. If each fault is 30 s longer, "), "{slow_poll}");
     assert_eq!(task("paused-holder", &["task=4"])["is_solved"], false);
     assert_eq!(task("paused-holder", &["task=2"])["is_narrowed"], false);
     assert_eq!(task("race", &["lock=set-nx", "lock.ttl=4ms"])["is_solved"], false);

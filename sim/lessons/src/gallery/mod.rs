@@ -70,7 +70,7 @@ pub fn index() -> String {
     let body = html! {
         h1 { "What can go wrong with a lock" }
         p {
-            "Without a lock, a shop can sell its last piece twice. A lock prevents that until a process pauses, a server \
+            "Without a lock, a shop can sell its last item twice. A lock prevents that until a process pauses, a server \
              dies, the network fails or a clock is wrong. Each page asks a question and answers it with simulated runs. \
              You can replay each run, event by event."
         }

@@ -44,7 +44,7 @@ impl Waste {
     pub fn in_words(&self) -> String {
         format!(
             "The shop sells {}. The store refuses {}, and the buyers waste {} s of work.",
-            count(self.sold, "piece", "pieces"),
+            count(self.sold, "item", "items"),
             count(self.refused, "order", "orders"),
             self.work.as_secs()
         )

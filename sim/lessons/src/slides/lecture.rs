@@ -44,7 +44,7 @@ pub enum Cue {
     SkipTo(Text),
 }
 
-pub const TITLE: Text = "How a shop with a lock sells its last piece twice";
+pub const TITLE: Text = "How a shop with a lock sells its last item twice";
 
 pub const LECTURE: &[Part] = &[
     Part { name: "start", title: "Start", scenes: START },
@@ -79,7 +79,7 @@ const START: &[Scene] = &[
                 "Correctness",
                 &[
                     "If the lock fails, data are damaged.",
-                    "Two buyers pay for the last piece.",
+                    "Two buyers pay for the last item.",
                     "Our shop must never allow that.",
                 ],
             ),
@@ -93,7 +93,7 @@ const THREADS: &[Scene] = &[
         "race --set shop.buyers=2 --set shop.stock=1",
         &[
             Say(
-                "Two threads of a shop each serve a buyer, and its database, the store, has one piece left.",
+                "Two threads of a shop each serve a buyer, and its database, the store, has one item left.",
             ),
             Say("Each buyer reads the stock, and then sends an order that writes one less."),
             Ask("buyer-2 has also seen 1 left. What does the store do with its order?", OVERSELLS),
@@ -109,7 +109,7 @@ const THREADS: &[Scene] = &[
             Through("buys"),
             SkipTo("Thread 2 of jvm-1 gets"),
             Ask("Thread 2 had to wait for the lock. What does it read?", "0 left"),
-            Say("The threads take turns, so the piece is sold only once."),
+            Say("The threads take turns, so the item is sold only once."),
         ],
     ),
     Run(
@@ -195,7 +195,7 @@ const REDIS: &[Scene] = &[
         &[
             SkipTo("buyer-1 reads"),
             Say(
-                "Now the lock has all its parts. buyer-1 holds it, and the shop has one piece left.",
+                "Now the lock has all its parts. buyer-1 holds it, and the shop has one item left.",
             ),
             Through("pauses for 15 s"),
             Ask(
@@ -460,7 +460,7 @@ const REDLOCK: &[Scene] = &[
     Compared([
         ("One clock jump ends the lease on redis-3, and gives buyer-2 a majority too.", CLOCK),
         (
-            "The store's token can refuse the rightful holder, but the piece is sold only once.",
+            "The store's token can refuse the rightful holder, but the item is sold only once.",
             CLOCK_TOKEN,
         ),
     ]),
@@ -590,7 +590,7 @@ const CHOOSE: &[Scene] = &[
     ),
     Compared([
         (
-            "If Redis has the stock itself, a restart or a failover can bring a sold piece back. No token helps.",
+            "If Redis has the stock itself, a restart or a failover can bring a sold item back. No token helps.",
             "stock-in-redis-old-snapshot",
         ),
         (

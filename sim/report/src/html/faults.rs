@@ -47,7 +47,7 @@ pub fn bars(outcome: &Outcome, end: SimTime, part: Part) -> Vec<FaultBar> {
         let action = &one.fault.action;
         let kind = one.fault.kind();
         let to = ended.get(&id).copied().unwrap_or(if kind.is_instant() { from } else { end });
-        let text = format!("{} {}", fencepost_faults::in_words(kind), words::target(action));
+        let text = format!("{kind} {}", words::target(action));
         // A fault that is over before the part can still explain what follows.
         let record = part.span(record, None)?.0;
         Some(FaultBar {

@@ -45,7 +45,7 @@ pub fn headline(scenario: &Scenario, outcome: &Outcome) -> String {
     }
 }
 
-/// Returns the worst result of a run in one short sentence, such as `The only piece is sold twice.`
+/// Returns the worst result of a run in one short sentence, such as `The only item is sold twice.`
 pub fn short_headline(scenario: &Scenario, outcome: &Outcome) -> String {
     let verdict = &outcome.verdict;
     let worst = verdict.kinds().into_iter().min_by_key(|kind| Reverse(Level::of([*kind])));
@@ -91,10 +91,10 @@ pub fn effect(kind: ViolationKind, verdict: &Verdict) -> String {
             "the shop loses count of its stock".to_owned()
         }
         ViolationKind::Oversell if books.initial == 1 && books.sold == 2 => {
-            "the only piece is sold twice".to_owned()
+            "the only item is sold twice".to_owned()
         }
         ViolationKind::Oversell => {
-            let sold = words::count(books.sold, "piece", "pieces");
+            let sold = words::count(books.sold, "item", "items");
             format!("the shop sells {sold} but has only {}", books.initial)
         }
         ViolationKind::NoProgress if books.sold > 0 => "the shop stops selling".to_owned(),
@@ -128,7 +128,7 @@ mod tests {
         let cases = [
             (
                 "paused-holder",
-                "After buyer-1 stops for 15 s, two buyers hold the lock at once, and the only piece is sold twice.",
+                "After buyer-1 stops for 15 s, two buyers hold the lock at once, and the only item is sold twice.",
             ),
             ("race", "The shop sells 6 pieces but has only 5."),
             (
@@ -147,7 +147,7 @@ mod tests {
     #[test]
     fn a_short_headline_has_only_the_worst_result() {
         for (name, said) in [
-            ("redlock-restart-forgets", "The only piece is sold twice."),
+            ("redlock-restart-forgets", "The only item is sold twice."),
             ("every-order-refused", "Every order fails."),
             ("no-lock-crowd", "The shop stops selling."),
             ("stale-claim", "Nothing is sold twice, and the store refuses 1 request."),

@@ -11,7 +11,7 @@ const KEY: [(&str, &str, &str); 11] = [
     ("span owner c0", "owner", "locked, says the server"),
     ("span paused", "paused", "paused"),
     ("span down", "down", "crashed"),
-    ("span cut", "cut", "cut off"),
+    ("span cut", "cut", "partitioned"),
     ("span clock", "clock", "has a wrong clock"),
     ("fault", "fault", "a fault"),
     ("likely", "curve", "how many other runs go wrong from here on"),
@@ -37,7 +37,7 @@ const MESSAGES: [(&str, &str); 5] = [
     ("message delivered", "a message, from the moment it is sent until it arrives"),
     (
         "message delivered hindered",
-        "a message that was held back (⧖), met a network cut (⊣), or waited for its receiver",
+        "a message that was held back (⧖), met a partition (⊣), or waited for its receiver",
     ),
     ("message lost", "a message that never arrives"),
     ("message delivered cause", "a message that led to the chosen event"),

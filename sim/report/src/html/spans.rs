@@ -313,7 +313,7 @@ fn cut_off(state: &State<'_>, action: &Action) -> Option<Vec<(NodeId, String)>> 
     let (to_one, to_other) = (first.join(", "), named(&other, second));
     let (said_of_one, said_of_other) = match action.kind().is_one_way() {
         true => (format!("cannot send to {to_other}"), format!("receives nothing from {to_one}")),
-        false => (format!("cut off from {to_other}"), format!("cut off from {to_one}")),
+        false => (format!("partitioned from {to_other}"), format!("partitioned from {to_one}")),
     };
     let ones = first.iter().filter_map(node).map(|node| (node, said_of_one.clone()));
     let others = other.iter().filter_map(node).map(|node| (node, said_of_other.clone()));

@@ -178,7 +178,7 @@ fn the_page_of_a_run_that_goes_wrong_shows_the_cure_and_the_curve() {
     let curve = besides.curve.as_ref().unwrap();
     assert_eq!(curve.points.last().unwrap().violating, curve.futures);
     let page = besides.page(&scenario, &outcome, None);
-    assert!(page.contains("<h1 data-level=\"loses-data\">After buyer-1 stops for 15 s, two buyers hold the lock at once, and the only piece is sold twice."));
+    assert!(page.contains("<h1 data-level=\"loses-data\">After buyer-1 stops for 15 s, two buyers hold the lock at once, and the only item is sold twice."));
     assert!(page.contains("refused by the store"));
 }
 

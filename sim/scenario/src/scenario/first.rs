@@ -48,7 +48,7 @@ title = "{recipe}{on}"
 recipe = "{recipe}"
 {lease}
 [shop]
-stock = 1000            # pieces to sell: more than the run has time for, so the lock stays busy
+stock = 1000            # items to sell: more than the run has time for, so the lock stays busy
 buyers = 3              # clients that want the lock
 work = "100ms..1s"      # how long your code takes between two requests while it holds the lock
 fencing = "off"         # when the store checks tokens: off, writes, reads-and-writes

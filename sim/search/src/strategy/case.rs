@@ -357,7 +357,7 @@ fn attempt_at(
         // A client that may not pause for so long may be cut off.
         Act::Pause if !allows(limits.pause) && allows(limits.cut) => {
             row.act = Act::Cut;
-            row.detail = "cut off for {size}";
+            row.detail = "partitioned for {size}";
         }
         Act::Pause if !allows(limits.pause) => return None,
         Act::LateWrite => {

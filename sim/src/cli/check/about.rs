@@ -71,7 +71,7 @@ pub fn about(question: &Question) -> String {
         add("Not verified", &lock.unverified);
     }
     for (change, code) in Check::new(question.clone()).cure_codes() {
-        add(&format!("Cure: {change}"), &code.lines().map(str::to_owned).collect::<Vec<_>>());
+        add(&format!("Fix: {change}"), &code.lines().map(str::to_owned).collect::<Vec<_>>());
     }
     let scenario = question.scenario.to_toml();
     add("The model as a scenario", &scenario.lines().map(str::to_owned).collect::<Vec<_>>());

@@ -78,7 +78,9 @@ impl Trouble {
 
     /// Returns a scenario under this trouble. `None` if such faults cannot affect it.
     pub fn apply(self, scenario: &Scenario) -> Option<Scenario> {
-        let title = format!("{} ({})", scenario.title, self.label());
+        // The title is the first line of a story and of a trace, so it keeps its released words.
+        let label = if self == Self::Network { "network cut or delay" } else { self.label() };
+        let title = format!("{} ({label})", scenario.title);
         let (on, random) =
             (self.group().on, self.group().random(scenario.fault_kinds(), MOST_FAULTS));
         if random.kinds.is_empty() && self != Self::None {

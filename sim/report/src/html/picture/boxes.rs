@@ -280,7 +280,7 @@ fn client(machines: &Machines<'_>, node: NodeId, place: usize) -> Content {
     let word = machines.state.history().token_word();
     let facts = [token.map(|it| format!("{word} {it}")), read];
     let how = |token| {
-        machines.token(token).map_or("a piece".to_owned(), |it| format!("with {word} {it}"))
+        machines.token(token).map_or("an item".to_owned(), |it| format!("with {word} {it}"))
     };
     let bought = machines.bought.get(&node).map(|it| how(*it));
     let thread = |holds: bool, does: &str| {

@@ -183,7 +183,7 @@ fn top(keys: &mut Keys<'_, '_>, it: &mut Scenario) {
     let example = "title = \"What it shows, in one line\"";
     keys.required("title", "what the scenario shows", TITLE, &mut it.title, example);
     keys.key("explain", "what happens, why, and how to prevent it", EXPLANATION, &mut it.explain);
-    keys.key("cures", "the scenarios whose failure this one cures", Cures, &mut it.cures);
+    keys.key("cures", "the scenarios whose failure this one fixes", Cures, &mut it.cures);
     keys.shown("seed", "decides all random choices of a run", 0..=u64::MAX, &mut it.seed);
     let duration = "how much time a run simulates";
     keys.shown("duration", duration, Time::from(MILLISECOND), &mut it.duration);

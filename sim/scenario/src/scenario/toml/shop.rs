@@ -34,7 +34,7 @@ const ORDERS: [(&str, Orders); 3] = [
 ];
 
 pub(super) fn shop(keys: &mut Keys<'_, '_>, it: &mut Shop) {
-    keys.shown("stock", "how many pieces there are to sell", 0..=MAX_STOCK, &mut it.stock);
+    keys.shown("stock", "how many items there are to sell", 0..=MAX_STOCK, &mut it.stock);
     keys.shown("buyers", "how many clients want the lock", 1..=Shop::MAX_BUYERS, &mut it.buyers);
     let readers = "how many of the buyers only read, the last ones; without this key, half of them under \
                    a read-write lock, and none under other locks";

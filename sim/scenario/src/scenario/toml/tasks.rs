@@ -18,7 +18,7 @@ fn task(keys: &mut Keys<'_, '_>, it: &mut Task) {
         let all = ViolationKind::BUILT_IN.iter().map(|kind| (kind.as_str(), *kind));
         AllOf("kind of violation", all.collect())
     };
-    let example = "text = \"Sell one piece twice\"";
+    let example = "text = \"Sell one item twice\"";
     keys.required("text", "what the student has to do", LINE, &mut it.text, example);
     keys.key("hint", "help for a student who is stuck", LINE, &mut it.hint);
     let shows = "the kinds of violations that the run has to show";

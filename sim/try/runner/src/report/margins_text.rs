@@ -86,7 +86,8 @@ impl Margins {
 
 /// Returns words such as `a pause of 2.1 s`.
 fn fault(margin: &Margin, size: u64) -> String {
-    let words = ["a pause of", "a network cut of", "a clock step of", "a write that is late by"];
+    let words =
+        ["a pause of", "a network partition of", "a clock step of", "a write that is late by"];
     let place = SizedFault::ALL.iter().position(|kind| kind.as_str() == margin.fault);
     format!("{} {}", words[place.unwrap_or_default()], about(size))
 }
