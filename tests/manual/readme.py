@@ -8,7 +8,7 @@ from program import Program
 
 PAGE = "README.md"
 OPTIONS = {
-    "no token": "",
+    "no token": "--set shop.fencing=off",
     "token from the lock": "--set shop.fencing=reads-and-writes",
     "token from the database": "--set shop.token_from=store",
 }
@@ -18,7 +18,10 @@ HOLDS = "lock holds"
 
 def cell(fencepost: Program, command: str, backend: str) -> str:
     """Words a run. One that sold nothing, or whose fault hit nothing, is no evidence of safety."""
-    run = json.loads(fencepost.run(f"{command} --format json").stdout)
+    done = fencepost.run(f"{command} --format json")
+    if done.returncode == 2 and "a token or a version of the store does not protect it" in " ".join(done.stderr.split()):
+        return "no model"
+    run = json.loads(done.stdout)
     if run["backend"] != backend:
         return f"a run on {run['backend']}"
     if any("gives no tokens" in it for it in run["warnings"]):
@@ -37,6 +40,8 @@ def problems(fencepost: Program) -> Iterator[str]:
     if {row["lock"] for row in table} != set(BACKENDS):
         yield f"{PAGE} needs a table with rows for {', '.join(BACKENDS)}"
         return
+    if not any('stock_in = "redis"' in fencepost.run(f"fencepost scenarios {row['scenario'].strip('`')}").stdout for row in table):
+        yield f"{PAGE} needs a row for a stock in Redis"
     for column, option in OPTIONS.items():
         if option not in prose(PAGE):
             yield f"{PAGE} does not name `{option}`"

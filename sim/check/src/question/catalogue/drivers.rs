@@ -65,7 +65,7 @@ pub struct RecordedMargin {
     pub two_holders_ms: Option<u64>,
     pub lost_data_ms: Option<u64>,
     pub tried_up_to_ms: u64,
-    /// The commit of fencepost that has made the row. An old recording has none.
+    /// The commit of fencepost that has made the row.
     #[cfg(test)]
     pub commit: Option<String>,
 }

@@ -11,8 +11,8 @@ lock\trun\tresult\tverdict\tlibrary\tmodel\tmodel with the driver's workload
 
 const FIGURES: &str = "docs/reference/figures.md";
 const TABLE: &str = "\
-| locks | runs | margins and cases | agree | of these on a failure | differ, with a reason | not judged | from old recordings |
-|--:|--:|--:|--:|--:|--:|--:|--:|
+| locks | runs | margins and cases | agree | of these on a failure | differ, with a reason | not judged |
+|--:|--:|--:|--:|--:|--:|--:|
 ";
 
 pub const BOTH_FAIL: &str = "agrees: both fail";
@@ -80,10 +80,11 @@ pub fn write_or_check(rows: &[Row]) -> Vec<String> {
 fn figures(rows: &[Row]) -> String {
     let count = |verdict: &str| rows.iter().filter(|it| it.verdict.starts_with(verdict)).count();
     let runs = || Driver::all().iter().flat_map(|it| &it.runs);
-    let commits = runs().flat_map(|run| {
+    let mut commits = runs().flat_map(|run| {
         let margins = run.recorded.margins.iter().map(|it| &it.commit);
         margins.chain(run.recorded.cases.iter().map(|it| &it.commit))
     });
+    assert!(commits.all(Option::is_some), "each recorded result names the commit that made it");
     let all = [
         Driver::all().len(),
         runs().count(),
@@ -92,7 +93,6 @@ fn figures(rows: &[Row]) -> String {
         count(BOTH_FAIL),
         count("differs"),
         count(NOT_JUDGED),
-        commits.filter(|it| it.is_none()).count(),
     ];
     format!("| {} |", all.map(|it| it.to_string()).join(" | "))
 }

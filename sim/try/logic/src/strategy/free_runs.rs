@@ -1,7 +1,8 @@
 //! Checks a pass of `--faults` in runs that nobody steers.
 //!
-//! A search holds copies back to arrange its meetings, and might so keep two jobs apart. Here, each
-//! named fault strikes several times, at drawn moments and for drawn lengths, as under `--seeds`.
+//! To arrange a race, a search makes some copies wait. That can keep two jobs apart which would have
+//! collided. Here, each named fault strikes several times, at random moments and for random lengths,
+//! as under `--seeds`.
 //!
 //! These runs judge the data and the holders. The search has judged whether the work goes on.
 
