@@ -125,7 +125,7 @@ fn a_student_solves_tasks_and_takes_the_run_along() {
     let lab = lab("paused-holder");
     let browser = open(Window { height: 800, ..DESK }, &lab);
     assert_eq!(text(&browser, "#headline"), "Nothing goes wrong, but no fault was tried.");
-    assert!(text(&browser, "#task").contains("Sell one piece twice with a single fault."));
+    assert!(text(&browser, "#task").contains("Sell one item twice with a single fault."));
     browser.until(LOOKED);
     assert!(text(&browser, "#others").starts_with("Add a fault."));
 

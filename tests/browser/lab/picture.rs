@@ -172,7 +172,7 @@ fn the_result_waits_until_a_clicker_has_reached_the_last_step() {
     browser.until(&format!("{QUIET} && location.hash.includes('add=pause')"));
     let told = || {
         let page = text(&browser, "main");
-        ["piece is sold twice", "You broke it", "✓", "oversell"].map(|it| page.contains(it))
+        ["item is sold twice", "You broke it", "✓", "oversell"].map(|it| page.contains(it))
     };
     let left =
         browser.run("const [it] = lab.player.pictures; return it.steps.length - 1 - it.step");

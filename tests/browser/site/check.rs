@@ -106,7 +106,7 @@ fn no_answer_stays_beside_another_question() {
         (format!("{safe}&lease=1s"), "lease= twice"),
         (format!("{safe}&set=timeout=60"), "sets the lease or the work again"),
         (format!("{safe}&on=oracle"), "`oracle`: there are no such servers"),
-        (format!("{safe}%2"), "cut or damaged"),
+        (format!("{safe}%2"), "incomplete or damaged"),
         ("#no-such-lock".to_owned(), "no-such-lock"),
     ];
     for (address, said) in wrong {

@@ -130,7 +130,7 @@ mod tests {
                 "paused-holder",
                 "After buyer-1 stops for 15 s, two buyers hold the lock at once, and the only item is sold twice.",
             ),
-            ("race", "The shop sells 6 pieces but has only 5."),
+            ("race", "The shop sells 6 items but has only 5."),
             (
                 "paused-holder-reads-and-writes",
                 "Nothing is sold twice, and the store refuses 1 request. After buyer-1 stops for 15 s, two buyers hold the lock at once.",

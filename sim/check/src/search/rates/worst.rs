@@ -66,7 +66,9 @@ fn sentences(scenario: &Scenario, outcome: &Outcome, kind: ViolationKind) -> Vec
     }
     said.order_by_key(|(at, _)| *at);
     if kind != ViolationKind::TwoHolders {
-        said.push((violation.at, violation.detail.clone()));
+        // The judge's own words are those of the traces, which cannot change.
+        let detail = violation.detail.replace(" a piece", " an item").replace("piece", "item");
+        said.push((violation.at, detail));
     }
     said.into_iter().map(|(at, what)| format!("At {at}, {what}.")).collect()
 }
