@@ -125,14 +125,14 @@ fn a_student_solves_tasks_and_takes_the_run_along() {
     let lab = lab("paused-holder");
     let browser = open(Window { height: 800, ..DESK }, &lab);
     assert_eq!(text(&browser, "#headline"), "Nothing goes wrong, but no fault was tried.");
-    assert!(text(&browser, "#task").contains("Sell one piece twice with a single fault."));
+    assert!(text(&browser, "#task").contains("Sell one item twice with a single fault."));
     browser.until(LOOKED);
     assert!(text(&browser, "#others").starts_with("Add a fault."));
 
     pause_after_the_read(&browser);
     browser.until("document.querySelector('#task.done')");
     let headline = text(&browser, "#headline");
-    assert_eq!(headline, "The only piece is sold twice.");
+    assert_eq!(headline, "The only item is sold twice.");
     browser.until(LOOKED);
     let others = text(&browser, "#others");
     assert!(others.contains(" lose data") && !others.contains(": 0 lose"), "{others}");
