@@ -4,7 +4,7 @@ It also compiles the drivers in these languages, and replays one run of Redisson
     python3 tests/real/compiled_cures target/release/fencepost [--run]
     python3 tests/real/compiled_cures target/release/fencepost --try [TEXT …]
 
-It needs Maven, Java 17, Go and Debian's ZooKeeper. `--run` also runs the Java for tokens, and needs what `tests/real/cures` needs.
+It needs Maven, Java 17, Go and Debian's ZooKeeper. `--run` also runs the Java for tokens and for a shared lock, and needs what `tests/real/cures` needs.
 `--try` instead runs each cure in its driver, as trials.py says, or those with a TEXT in `LOCK: CURE`. It needs PostgreSQL, Consul and unzip.
 """
 

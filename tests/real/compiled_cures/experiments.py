@@ -1,4 +1,4 @@
-"""Runs the Java for tokens on real servers. A paused holder has to oversell without the printed code, and not with it."""
+"""Runs the Java for tokens and for a shared lock on real servers. Two buyers have to oversell without the printed code, and not with it."""
 
 import contextlib
 import select
@@ -30,6 +30,13 @@ client.create().orSetData().forPath("/stock"); %s"""
 # The node that remains if the answer to `create` is lost.
 LOST_ANSWER = ZOOKEEPER % 'zk.create("/stock/x-" + zk.getSessionId() + "-", null, acl, CreateMode.EPHEMERAL_SEQUENTIAL); %s'
 RLOCK = (REDISSON, 'redisson.getLock("stock").lock();')
+# The blank declares `lock`.
+LOCKER = """
+var config = new Config(); config.useSingleServer().setAddress("redis://" + servers[0]); var redisson = Redisson.create(config);
+%s
+AutoCloseable connection = lock::unlock;""" + HOLD % "lock.lock(); long token = 0;"
+MUTEX = "var lock = new java.util.concurrent.locks.ReentrantLock();"
+TWO_PROCESSES, SHARED = "jvm --set backend.processes=2", "a lock that the processes share"
 
 # The lock, the cure, the program around the cure, and the program and the code without the cure.
 EXPERIMENTS = [
@@ -54,31 +61,60 @@ def line(buyer):
     return text.strip()
 
 
+def started(stack, command):
+    pipes = dict.fromkeys(["stdin", "stdout", "stderr"], subprocess.PIPE)
+    buyer = stack.enter_context(subprocess.Popen(command, bufsize=0, **pipes))
+    stack.callback(buyer.kill)
+    line(buyer)
+    return buyer
+
+
+def two_processes(servers, command):
+    """The second buyer reads the stock as soon as it has its lock. The first one writes before it releases its own."""
+    database, command = servers.postgresql.fresh(), [*command, "{}:{}".format(*servers.redis.address("redis"))]
+
+    def order(buyer):
+        line(buyer)
+        return Order(database.connect(), PLAIN)
+
+    def orders(stack):
+        first = started(stack, command)
+        early = order(first)
+        second = started(stack, command)
+        beside = order(second) if speaks(second, 3) else None
+        yield early
+        first.communicate(timeout=60)
+        yield beside or order(second)
+        second.communicate(timeout=60)
+
+    with contextlib.ExitStack() as stack:
+        return oversells(database, orders(stack))
+
+
 def paused_holder(servers, command, sql):
     """The first buyer reads the stock, and is stopped until the second one has the lock."""
     database, zookeeper = servers.postgresql.fresh(), servers.zookeeper
     sql = set_up(database, sql)
     places = ["{}:{}".format(*it) for it in (servers.redis.address("redis"), zookeeper.address(zookeeper.leader()))]
-    pipes = dict.fromkeys(["stdin", "stdout", "stderr"], subprocess.PIPE)
     with contextlib.ExitStack() as stack:
-
-        def start():
-            buyer = stack.enter_context(subprocess.Popen(command + places, bufsize=0, **pipes))
-            stack.callback(buyer.kill)
-            line(buyer)
-            return buyer
 
         def order(buyer):
             return Order(database.connect(), sql, int(line(buyer) or line(buyer)))
 
-        first = start()
+        first = started(stack, command + places)
         late = order(first)
-        second = start()
+        second = started(stack, command + places)
         assert not speaks(second, 1), "the second buyer does not wait"
         first.send_signal(signal.SIGSTOP)
         orders = [order(second), late]
         second.communicate(timeout=60)
     return oversells(database, orders)
+
+
+def wrong(title, fails):
+    result = f"{title}: fails without it: {fails[0]}, with it: {fails[1]}"
+    print(result, flush=True)
+    return [] if fails == [True, False] else [result]
 
 
 def failures(folder, jars, printed):
@@ -88,13 +124,11 @@ def failures(folder, jars, printed):
         classes[f"Plain{number}"] = BUYER % (plain_program % (HOLD % f"{plain} long token = 0;"))
         classes[f"Cured{number}"] = BUYER % (program % (HOLD % java))
         fences.append(comment + sql)
+    classes |= {"Mutex": BUYER % (LOCKER % MUTEX), "Shared": BUYER % (LOCKER % printed(TWO_PROCESSES)[SHARED])}
     assert javac(folder, classes, jars)
     command = ["java", *QUICK_START, "-cp", f"{folder}:{jars}"]
     with Servers() as servers:
+        yield from wrong(f"{TWO_PROCESSES}: {SHARED}", [two_processes(servers, [*command, it]) for it in ("Mutex", "Shared")])
         for number, (lock, name, *_) in enumerate(EXPERIMENTS):
             runs = {f"Plain{number}": PLAIN, f"Cured{number}": fences[number]}
-            fails = [paused_holder(servers, [*command, it], sql) for it, sql in runs.items()]
-            result = f"{lock}: {name}: fails without it: {fails[0]}, with it: {fails[1]}"
-            print(result, flush=True)
-            if fails != [True, False]:
-                yield result
+            yield from wrong(f"{lock}: {name}", [paused_holder(servers, [*command, it], sql) for it, sql in runs.items()])

@@ -29,6 +29,7 @@ WAIT, NO_LOCK = "a replica confirms each grant (WAIT)", "no lock: store checks a
 CLAIM, ONE_TRANSACTION = "store issues a fencing token", "lock and data in one transaction"
 VERSION = "store checks a version column"
 REDIS_PY, ROW_LOCK = "redis-py --set timeout=1", "django-select-for-update --set stock_in=store"
+LATE_COMMIT = REDIS_PY + " --set shop.commit=after-release"
 
 # The arguments of `check`, the cure, its experiment, and the further arguments of that.
 EXPERIMENTS = [
@@ -41,6 +42,8 @@ EXPERIMENTS = [
     ("python-redis-lock --set expire=1", TOKEN, in_python.paused_holder, "python-redis-lock", "postgresql"),
     ("kazoo", TOKEN, in_python.paused_holder, "kazoo", "mariadb"),
     (REDIS_PY, ZOOKEEPER, in_python.paused_holder, "zookeeper", "postgresql"),
+    (LATE_COMMIT, "commit, then release", in_python.late_commit, "postgresql"),
+    (LATE_COMMIT, "commit, then release", in_python.late_commit, "mariadb"),
     (REDIS_PY, "lease of 3s", in_python.long_work),
     (REDIS_PY, "client checks its lease before it writes", in_python.late_write),
     (REDIS_PY, "Redis syncs each write to disk", in_python.restart),

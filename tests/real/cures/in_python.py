@@ -57,6 +57,20 @@ def paused_holder(servers, code, library, store):
     return oversells(database, orders)
 
 
+def late_commit(servers, code, store):
+    """The transaction of the first buyer ends only after the second one has the lock and has read the stock."""
+    database, client = getattr(servers, store).fresh(), empty_redis(servers)
+    connection = database.connect()
+    with client.lock("stock", timeout=60):
+        first = Order(connection, PLAIN)
+        first.step()
+        run(connection, code or "")
+    with client.lock("stock", timeout=60, blocking_timeout=1):
+        second = Order(database.connect(), PLAIN)
+        connection.commit()
+        return oversells(database, [second], had=10 - first.cursor.rowcount)
+
+
 def long_work(servers, code):
     client, names = empty_redis(servers), {}
     exec(code or "timeout = 1", names)
