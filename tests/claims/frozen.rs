@@ -1,7 +1,7 @@
 //! Users keep `story()` and `--format trace` as snapshots. `frozen/` has these texts as commit 71d8e5e1 wrote them.
 //!
-//! No tool writes the files, so `INSTA_UPDATE` cannot accept a change. A story that was false or lacked a deciding step
-//! has its new text in `frozen/corrected/`, and the changelog names that kind of change.
+//! No tool writes the files, so `INSTA_UPDATE` cannot accept a change. A text that was false or lacked a deciding step
+//! has its new form in `frozen/corrected/`, and the changelog names that kind of change.
 
 use std::fs;
 use std::path::PathBuf;
@@ -37,10 +37,11 @@ fn is_unchanged(name: &str, sale: &Scenario, run: &Outcome, story: &str) {
 #[track_caller]
 fn is_unchanged_or_corrected(name: &str, sale: &Scenario, seed: u64) {
     let run = sale.run(seed).expect("it runs");
-    let corrected = format!("corrected/{name}.story");
-    let file = if read(&corrected).is_some() { corrected } else { format!("{name}.story") };
-    is_in(&file, &sale.story(&run));
-    is_in(&format!("{name}.trace"), &report::trace(sale, &run));
+    for (kind, text) in [("story", sale.story(&run)), ("trace", report::trace(sale, &run))] {
+        let corrected = format!("corrected/{name}.{kind}");
+        let file = if read(&corrected).is_some() { corrected } else { format!("{name}.{kind}") };
+        is_in(&file, &text);
+    }
 }
 
 fn long_pause() -> Fault {

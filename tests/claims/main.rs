@@ -55,6 +55,7 @@ mod story_gaps;
 mod systems;
 mod timings;
 mod trace;
+mod true_lines;
 mod two_stores;
 mod usual_calls;
 mod version_column;

@@ -201,6 +201,7 @@ impl Story<'_> {
             }
             ViolationKind::TwoHolders => vec!["still believe", kind.row().clause],
             ViolationKind::TokenRegression => vec!["has the higher token", kind.row().clause],
+            ViolationKind::StuckLock => vec!["the lock until", kind.row().clause],
             _ => vec![kind.row().clause],
         }));
         if Level::of(kinds.clone()) == Level::Overlaps {

@@ -12,7 +12,7 @@ fn in_one_line(text: &str) -> String {
 }
 
 /// Three buyers with plenty of stock. `rest` has the further lines of the file.
-fn sale(seed: u64, backend: &str, lock: &str, rest: &str) -> Scenario {
+pub fn sale(seed: u64, backend: &str, lock: &str, rest: &str) -> Scenario {
     let shop = r#"shop = { stock = 1000, buyers = 3, work = "100ms..1s" }"#;
     let shop = if rest.contains("shop = ") { "" } else { shop };
     let file = format!(
@@ -23,7 +23,7 @@ fn sale(seed: u64, backend: &str, lock: &str, rest: &str) -> Scenario {
 
 /// A part that begins with `!` must be missing.
 #[track_caller]
-fn says(sale: &Scenario, parts: &[&str]) {
+pub fn says(sale: &Scenario, parts: &[&str]) {
     let text = report::explain(sale, &sale.run(sale.seed).expect("it runs"));
     for part in parts {
         let (words, is_wanted) = part.strip_prefix('!').map_or((*part, true), |it| (it, false));

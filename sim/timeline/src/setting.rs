@@ -102,7 +102,11 @@ fn lock(scenario: &Scenario) -> String {
     let lease = recipe.lease().zip(scenario.granted_lease()).map(|(asked, granted)| {
         let asked =
             (asked != granted).then(|| format!(" (asked for {})", fencepost_faults::show(asked)));
-        format!(", lease {}{}", fencepost_faults::show(granted), asked.unwrap_or_default())
+        let lease = fencepost_faults::show(granted) + &asked.unwrap_or_default();
+        match recipe.second_lease().map(fencepost_faults::show) {
+            Some(second) => format!(", leases of {lease} (renewed) and {second} (never renewed)"),
+            None => format!(", lease {lease}"),
+        }
     });
     let library = recipe.library().map(|library| match library.rsplit_once(' ') {
         Some((own, release)) if name.starts_with(&own.to_lowercase()) => format!(" {release}"),

@@ -5,7 +5,7 @@
 //! glyph      all signs and their meanings     select     chooses the lines of a long run
 //! state      the state of all nodes           client     one process and its threads
 //! sentence   describes a record               fault      describes a fault
-//! connection describes a connection           requests   the ends of requests for connections
+//! connection describes a connection           requests   what has become of requests
 //! grants     describes grants of servers      role       describes who leads
 //! ```
 

@@ -15,6 +15,7 @@ use super::fault::{begin_of, end_of, resumption};
 use super::glyph::Glyph;
 use super::grants;
 use super::product;
+use super::requests::has_sent_order;
 use super::role;
 use super::state::State;
 use crate::words;
@@ -37,7 +38,7 @@ pub fn say(state: &State<'_>, id: RecordId, record: &Record) -> Option<Sentence>
     let name = state.name(record.node);
     match record.event {
         Event::Noted(note) => {
-            let said = say_note(state, record, state.history().note(note))?;
+            let said = say_note(state, id, record, state.history().note(note))?;
             Some(with_lateness(state, record, said))
         }
         Event::FaultBegan(fault) => {
@@ -84,7 +85,7 @@ pub fn say(state: &State<'_>, id: RecordId, record: &Record) -> Option<Sentence>
     }
 }
 
-fn say_note(state: &State<'_>, record: &Record, note: &Note) -> Option<Sentence> {
+fn say_note(state: &State<'_>, id: RecordId, record: &Record, note: &Note) -> Option<Sentence> {
     use Weight::{Notable, Ordinary, Quiet};
     if let Some(said) = role::say(state, record, note) {
         return Some(said);
@@ -132,6 +133,11 @@ fn say_note(state: &State<'_>, record: &Record, note: &Note) -> Option<Sentence>
         }
         Note::OrderRefused { mark, .. } => {
             (Quiet, None, format!("{name} gives its order up: token {mark} was there before"))
+        }
+        Note::OrderUnknown { thread, order }
+            if !has_sent_order(state.history(), id, *thread, *order) =>
+        {
+            (Notable, None, format!("{name} gives its order up before it has sent it"))
         }
         Note::OrderUnknown { .. } => {
             (Notable, None, format!("{name} never learns what became of its order"))
@@ -318,11 +324,11 @@ fn late_delivery(
     if long < LATE || is_chatter(state, message) {
         return None;
     }
-    let next = (id.0 + 1..).map_while(|next| state.history().record(RecordId(next)));
+    let next = (id.0 + 1..).map(RecordId).map_while(|it| Some((it, state.history().record(it)?)));
     let mut notes = next
-        .take_while(|next| next.cause == Some(id))
-        .filter_map(|next| Some((next, state.history().note_of(next)?)));
-    if notes.any(|(next, note)| say_note(state, next, note).is_some()) {
+        .take_while(|(_, next)| next.cause == Some(id))
+        .filter_map(|(place, next)| Some((place, next, state.history().note_of(next)?)));
+    if notes.any(|(place, next, note)| say_note(state, place, next, note).is_some()) {
         return None;
     }
     let Envelope { message, from, .. } = envelope;

@@ -22,6 +22,8 @@ pub struct Link {
     pub clause: String,
     /// Whether the history proves it to be a cause. Any other link is dropped if the seed fails without its fault too.
     pub is_certain: bool,
+    /// Whether it is the likeliest cause. That makes it certain only if the failure needs no other fault.
+    pub is_main: bool,
     /// For how long it has kept a client from its work.
     pub lasted: Duration,
     /// Whether it has killed the client, or made a request fail.
@@ -30,7 +32,7 @@ pub struct Link {
 
 impl Link {
     pub const fn new(fault: FaultId, clause: String, is_certain: bool) -> Self {
-        Self { fault, clause, is_certain, lasted: Duration::ZERO, is_final: false }
+        Self { fault, clause, is_certain, is_main: false, lasted: Duration::ZERO, is_final: false }
     }
 }
 
@@ -225,11 +227,18 @@ impl<'r> Run<'r> {
         let spares = |fault: &Struck<'_>, next: Option<RecordId>| {
             next.is_some() && matches!(fault.action, Action::DropConnection(_))
         };
-        for fault in self.struck(there).filter(|fault| !spares(fault, it.arrived)) {
-            let is_down = fault.stops_process() && self.is_on(&fault, it.server);
-            if is_down || self.has_met(&fault, [it.client, it.server], self.envelope(it.sent)) {
-                found.push((fault.id, there, request()));
-            }
+        let on_way = Vec::from_iter(self.struck(there).filter(|fault| {
+            !spares(fault, it.arrived)
+                && self.has_met(fault, [it.client, it.server], self.envelope(it.sent))
+        }));
+        found.extend(on_way.iter().map(|fault| (fault.id, there, request())));
+        // The state of a server means nothing to a request while a partition keeps the two apart.
+        let cuts = on_way.iter().filter(|it| it.action.kind().class() == FaultClass::CutsLinks);
+        let reached = cuts.filter(|it| it.span.0 <= there.0).map(|it| it.span.1).max();
+        if let Some(rest) = there.within(Span(reached.unwrap_or(there.0), there.1)) {
+            let down =
+                self.struck(rest).filter(|one| one.stops_process() && self.is_on(one, it.server));
+            found.extend(down.map(|fault| (fault.id, rest, request())));
         }
         if let Some(work) = it.arrived.map(|at| Span(self.at(at), end(replied))) {
             let slows = |fault: &Struck<'_>| match fault.action {

@@ -21,7 +21,7 @@ use crate::story::focus::{Turn, sender};
 use crate::story::machines::Rank;
 use crate::words::{capitalised, list};
 use crate::world::SimTime;
-use crate::world::history::{FaultId, RecordId};
+use crate::world::history::{FaultId, Record, RecordId};
 
 /// The faults that the sentences have named so far.
 #[derive(Default)]
@@ -31,6 +31,8 @@ pub struct Chain {
     pub is_whole: bool,
     /// Whether it passes through decisions of several servers, in which any fault among them can have a part.
     pub is_open_among_servers: bool,
+    /// Whether one fault ends the holder's lease by itself, whatever happens among the servers.
+    pub has_enough: bool,
 }
 
 impl Chain {
@@ -69,12 +71,12 @@ impl Chain {
     }
 }
 
-/// Keeps the longest holdup, which is certain if it fills half of the period, and those that are not tiny beside it.
+/// Keeps the longest holdup, which is the main one if it fills half of the period, and those that are not tiny beside it.
 pub fn longest(mut links: Vec<Link>, period: Duration) -> Vec<Link> {
     let most = links.iter().map(|it| it.lasted).max().unwrap_or_default();
     links.retain(|it| it.is_final || !it.lasted.is_zero() && it.lasted * 10 >= most);
     if let Some(link) = links.iter_mut().find(|it| it.lasted == most) {
-        link.is_certain = most * 2 >= period;
+        link.is_main = most * 2 >= period;
     }
     links
 }
@@ -98,6 +100,20 @@ impl<'r> Run<'r> {
             _ => format!("{} wiped all that was not on its disk", self.noun(fault)),
         };
         Link::new(fault, clause, is_certain)
+    }
+
+    /// A database keeps the lock of a session only in its memory, so its disk has no part in the loss.
+    pub fn behind_wipe(&self, fault: FaultId, is_certain: bool) -> Link {
+        if !self.has_sessions() {
+            return self.behind_restart(fault, is_certain);
+        }
+        let clause =
+            format!("{} ended all its sessions, and with them their locks", self.noun(fault));
+        Link::new(fault, clause, is_certain)
+    }
+
+    const fn has_sessions(&self) -> bool {
+        matches!(self.scenario.backend, Some(Backend::PostgreSql(_) | Backend::MySql(_)))
     }
 
     pub fn asked(&self, hold: &Hold) -> RecordId {
@@ -129,7 +145,30 @@ impl<'r> Run<'r> {
             };
             links.extend(self.holdups(first.node, Span(self.at(asked), first.from), &is_missed));
         }
-        links.into_iter().map(|it| Link { is_certain: false, ..it }).collect()
+        links.into_iter().map(|it| Link { is_certain: false, is_main: false, ..it }).collect()
+    }
+
+    /// Returns the last promotion of one of two servers before a record.
+    fn promotion(&self, servers: [NodeId; 2], until: RecordId) -> Option<&'r Record> {
+        let earlier = self.history.notes().take_while(|it| it.0 < until);
+        let own = earlier.filter(|it| servers.contains(&it.1.node));
+        own.filter(|it| Rank::after(it.2) == Some(Rank::Master)).last().map(|it| it.1)
+    }
+
+    /// Returns a further sentence if the old master has made one of two grants after a fault of the failover had begun.
+    pub fn kept_granting(&self, both: [&Hold; 2], failover: &[Link]) -> Option<String> {
+        let [one, other] = both.map(|it| self.history.record(it.granted));
+        let grants = [one?, other?];
+        let heir = self.promotion(grants.map(|it| it.node), both[1].begin)?.node;
+        let began = failover.iter().filter_map(|it| self.fault(it.fault).began_at).min()?;
+        let (grant, hold) = grants.into_iter().zip(both).find(|it| it.0.node != heir)?;
+        (began < grant.at).then(|| {
+            let [old, holder] = [grant.node, hold.node].map(|it| self.name(it));
+            format!(
+                " The old master {old} kept granting the lock: {holder} got it there at {}.",
+                hold.from
+            )
+        })
     }
 
     /// Returns why two servers were masters, and why the one lacked what the other had written at a record.
@@ -139,10 +178,7 @@ impl<'r> Run<'r> {
         written: RecordId,
         until: RecordId,
     ) -> Vec<Link> {
-        let promotions = self.history.notes().take_while(|it| it.0 < until).filter(|it| {
-            [old, new].contains(&it.1.node) && Rank::after(it.2) == Some(Rank::Master)
-        });
-        let Some((_, promotion, _)) = promotions.last() else { return Vec::new() };
+        let Some(promotion) = self.promotion([old, new], until) else { return Vec::new() };
         let (heir, before) = (promotion.node, Span(SimTime::ZERO, promotion.at));
         let master = if heir == new { old } else { new };
         let judges = match self.roles.watchers.is_empty() {
@@ -170,7 +206,7 @@ impl<'r> Run<'r> {
         let led = |it: &Struck<'_>| {
             let clause =
                 format!("{} led to the promotion of {}", self.noun(it.id), self.name(heir));
-            Link::new(it.id, clause, causes.len() == 1)
+            Link { is_main: causes.len() == 1, ..Link::new(it.id, clause, false) }
         };
         let mut links = Vec::from_iter(causes.iter().map(led));
         if links.is_empty() {
@@ -249,11 +285,9 @@ impl<'r> Run<'r> {
         if let Some(fault) = self.revived_by(kept) {
             links.push(self.behind_restart(fault, false));
         }
-        let has_sessions =
-            matches!(self.scenario.backend, Some(Backend::PostgreSql(_) | Backend::MySql(_)));
         for death in self.stops(owner, moment).into_iter().filter(|it| it.is_final) {
             let is_silent = self.fault(death.fault).fault.kind().class() == FaultClass::CutsPower;
-            let effect = match has_sessions && is_silent {
+            let effect = match self.has_sessions() && is_silent {
                 true => "left its connection half-open, so the server keeps the session",
                 false => "kept it from releasing the lock",
             };
@@ -266,7 +300,8 @@ impl<'r> Run<'r> {
         let is_own =
             |it: &Exchange<'_>| has_failed(it) && (!self.is_majority || it.server == kept.server);
         links.extend(self.holdups(owner, moment, &is_own));
-        if kept.left.is_some() && kept.left > self.scenario.granted_lease() {
+        let life = kept.left.map(|it| it + self.until.saturating_since(self.at(kept.renewed)));
+        if life.is_some() && life > self.scenario.granted_lease().map(|it| it + LATE) {
             let wrong = self
                 .wrong_clocks(self.until)
                 .filter(|it| self.is_on(it, kept.server) || self.is_on(it, owner));
@@ -301,7 +336,9 @@ impl<'r> Run<'r> {
         } else {
             format!("had an older counter than {}", self.name(old))
         };
-        (!links.is_empty()).then(|| format!("{} {what}{}", self.name(new), chain.because(links)))
+        let more = self.kept_granting([first, second], &links).unwrap_or_default();
+        (!links.is_empty())
+            .then(|| format!("{} {what}{}.{more}", self.name(new), chain.because(links)))
     }
 
     /// Whether a fault off the chain is known to have no other part than to shift the timing.
@@ -318,6 +355,11 @@ impl<'r> Run<'r> {
         // A wrong clock misleads its client, and a fast one shortens each lease.
         let is_of_clock = self.wrong_clocks(self.until).any(|it| it.id == id);
         let is_fast = matches!(fault.action, Action::ClockDrift { ppm: 1.., .. });
+        // A clock that keeps the right pace again measures each later lease rightly.
+        let is_over = matches!(fault.action, Action::ClockDrift { .. })
+            && self.turns.iter().all(|it| fault.span.1 < self.at(it.asked))
+            && self.stall.is_none();
+        let (is_of_clock, is_fast) = (is_of_clock && !is_over, is_fast && !is_over);
         let has_hit = |turn: &Turn| {
             let begin = turn.began.filter(|_| self.stall.is_none()).unwrap_or(turn.asked);
             let end = turn.ordered.map_or(turn.until, |it| it.max(turn.until));
@@ -331,7 +373,11 @@ impl<'r> Run<'r> {
                     && !(self.is_majority && has_server(one))
             }) || is_of_clock && self.is_on(&fault, turn.client)
         };
-        let is_open = chain.is_open_among_servers && has_server(one) && has_server(other);
+        let is_among_servers = has_server(one) && has_server(other);
+        if is_among_servers && chain.has_enough && self.facts.has_leader {
+            return !is_fast;
+        }
+        let is_open = chain.is_open_among_servers && is_among_servers;
         chain.is_whole && !is_open && !is_fast && !self.turns.iter().any(has_hit)
     }
 }

@@ -4,10 +4,11 @@ use std::time::Duration;
 
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::{Name, Note};
+use fencepost_models::zookeeper::protocol::SessionId;
 
 use super::records_until;
 use crate::describe::{self, View as _};
-use crate::owners::{End, Place};
+use crate::owners::{Asker, End, Place};
 use crate::story::machines::{Machines, Rank};
 use crate::world::SimTime;
 use crate::world::history::{Event, FaultId, MessageId, Record, RecordId};
@@ -26,6 +27,7 @@ pub struct Loss {
     pub remover: Option<NodeId>,
     /// The other client whose request has caused the loss.
     pub rival: Option<NodeId>,
+    pub session: Option<SessionId>,
 }
 
 /// A server has died with a grant, and has not found it on its disk.
@@ -113,6 +115,10 @@ impl Facts {
                         .remover(record, lost)
                         .and_then(|it| state.owners.client(it)),
                     rival: state.asker(record).filter(|it| *it != owner),
+                    session: match lost.grant.asker {
+                        Some(Asker::Session(it)) => Some(it),
+                        _ => None,
+                    },
                 });
             }
         }

@@ -1,6 +1,8 @@
 //! Finds why a server has taken a grant from its holder: a wrong clock, a holder that was held up, its long work, or the
 //! release of a client that had lost its own lock.
 
+use std::time::Duration;
+
 use fencepost_faults::{Action, FaultClass};
 
 use super::blame::{Link, Span, Struck};
@@ -10,6 +12,8 @@ use super::facts::Loss;
 use super::{LATE, Run, is_late};
 use crate::judge::Hold;
 use crate::owners::End;
+use crate::owners::zookeeper::session_in;
+use crate::words::spaced;
 use crate::world::SimTime;
 use crate::world::history::{Event, RecordId, SignedNanos};
 
@@ -19,16 +23,52 @@ impl<'r> Run<'r> {
         chain.is_open_among_servers |= self.facts.has_leader;
         chain.is_whole |= loss.end == End::Evicted;
         let links = self.behind_loss(loss);
+        chain.has_enough |= links.iter().any(|it| self.is_enough(it, loss));
         if links.is_empty() && self.is_outlasted(loss) {
             chain.is_whole = true;
             return ", because the work took longer and no renewal was sent".to_owned();
+        }
+        if let Some(lease) = self.outlasted_second_lease(loss).filter(|_| links.is_empty()) {
+            chain.is_whole = true;
+            return format!(
+                ", because the work took longer than the {} that no heartbeat extends",
+                spaced(lease)
+            );
         }
         let first =
             std::iter::successors(self.loss_of_remover(loss), |it| self.loss_of_remover(it)).last();
         let after = first.map(|it| {
             format!(", after {} had lost its own at {}", self.name(it.owner), self.at(it.record))
         });
-        after.unwrap_or_default() + &chain.because(links)
+        let left =
+            self.left_session(loss).map(|it| format!(", after it had opened a new one at {it}"));
+        after.or(left).unwrap_or_default() + &chain.because(links)
+    }
+
+    /// Returns when a client has got a new session, if it has left that of a grant to expire.
+    fn left_session(&self, loss: &Loss) -> Option<SimTime> {
+        let own = loss.session.filter(|_| loss.end == End::SessionExpired)?;
+        let earlier = self.history.messages().iter().take_while(|it| it.sent < loss.record);
+        let replies = earlier.filter(|it| it.to == loss.owner);
+        let sessions = replies.filter_map(|it| Some((session_in(&it.message)?, it)));
+        let (_, new) = sessions.skip_while(|it| it.0 != own).find(|it| it.0 != own)?;
+        Some(self.history.sent_at(new))
+    }
+
+    /// Whether a fault ends a lease by itself: it keeps the holder from all servers for longer than the lease.
+    fn is_enough(&self, link: &Link, loss: &Loss) -> bool {
+        let lease = self.lease_of(loss);
+        let Some(fault) = self.struck(lease).find(|it| it.id == link.fault) else { return false };
+        let isolates = match fault.action.kind().class() {
+            FaultClass::Stops => self.is_on(&fault, loss.owner),
+            FaultClass::CutsLinks => {
+                self.roles.servers.iter().all(|it| self.is_between(&fault, loss.owner, *it))
+            }
+            _ => false,
+        };
+        isolates
+            && link.lasted * 2 >= lease.length()
+            && self.scenario.granted_lease().is_some_and(|it| it <= fault.span.length())
     }
 
     /// A client that has lost its own lock releases that of the next holder.
@@ -62,10 +102,11 @@ impl<'r> Run<'r> {
 
     /// Returns the time in which a holder had to release or to renew.
     fn lease_of(&self, loss: &Loss) -> Span {
-        let end = self.at(loss.record);
-        // A session has no record of its last heartbeat.
+        // A session has no record of its last heartbeat. A client first has to notice the silence, and gives its
+        // session up a whole timeout later.
+        let (end, halves) = self.left_session(loss).map_or((self.at(loss.record), 3), |it| (it, 4));
         let earliest =
-            self.scenario.granted_lease().map(|it| end.elapsed().saturating_sub(it * 3 / 2));
+            self.scenario.granted_lease().map(|it| end.elapsed().saturating_sub(it * halves / 2));
         Span(self.at(loss.renewed).max(SimTime::after(earliest.unwrap_or_default())), end)
     }
 
@@ -120,6 +161,17 @@ impl<'r> Run<'r> {
             && (self.has_long_work() || !self.exchanges.all.iter().any(has_waited))
     }
 
+    /// Returns the lease that nothing renews, if a holder has worked beyond its end without a fault.
+    fn outlasted_second_lease(&self, loss: &Loss) -> Option<Duration> {
+        let held = Span(self.at(loss.granted), self.at(loss.record));
+        self.scenario.lock.second_lease().filter(|lease| {
+            loss.end == End::Expired
+                && *lease <= held.length()
+                && self.hold_behind(loss).is_some_and(|it| it.stands_at(loss.record))
+                && self.struck(held).next().is_none()
+        })
+    }
+
     fn behind_expiry(&self, loss: &Loss) -> Vec<Link> {
         let (lease, owner) = (self.lease_of(loss), loss.owner);
         let mut clocks = if self.is_early(loss) { self.clocks(loss, lease) } else { Vec::new() };
@@ -136,7 +188,13 @@ impl<'r> Run<'r> {
         if self.is_renewed(loss) {
             links.splice(..0, self.of_connection(loss, lease));
             links.retain(|it| it.is_final || it.lasted * 4 >= lease.length());
+            if links.iter().any(|it| self.is_enough(it, loss)) {
+                links.retain(|it| self.is_enough(it, loss));
+            }
             links = longest(links, lease.length());
+            if links.is_empty() && clocks.is_empty() {
+                links = self.before_leader(loss, lease);
+            }
             // A wait for the store stops no renewal. It only keeps the holder at work until the lock is gone.
             let is_explained = !links.is_empty() || !clocks.is_empty();
             links.extend(
@@ -151,10 +209,38 @@ impl<'r> Run<'r> {
             links.retain(|it| {
                 std::cmp::max(it.lasted * 2, LATE) >= lease.length() && it.lasted >= LATE
             });
-            links.iter_mut().for_each(|it| it.is_certain = false);
+            links.iter_mut().for_each(|it| it.is_main = false);
         }
         clocks.extend(links);
         clocks
+    }
+
+    /// A follower passes the heartbeats of its clients on to the leader, which ends the sessions.
+    fn before_leader(&self, loss: &Loss, lease: Span) -> Vec<Link> {
+        let last = self.exchanges.all.iter().rfind(|it| {
+            it.client == loss.owner
+                && self.is_to_lock(it)
+                && it.arrived.is_some_and(|it| it < loss.record)
+        });
+        let follower = last.map(|it| it.server).filter(|it| {
+            *it != loss.server && self.facts.has_leader && self.left_session(loss).is_none()
+        });
+        let Some(follower) = follower else { return Vec::new() };
+        let is_in_the_way = |it: &Struck<'_>| {
+            it.span.within(lease).is_some_and(|it| it.length() * 2 >= lease.length())
+                && [[follower, loss.server], [loss.server, follower]]
+                    .into_iter()
+                    .any(|ends| self.has_hit_link(it, ends))
+        };
+        let [client, follower, leader] =
+            [loss.owner, follower, loss.server].map(|it| self.name(it));
+        let link = |it: Struck<'_>| {
+            let noun = self.noun(it.id);
+            let clause =
+                format!("{noun} kept {follower}, the server of {client}, from the leader {leader}");
+            Link::new(it.id, clause, false)
+        };
+        self.struck(lease).filter(is_in_the_way).map(link).collect()
     }
 
     /// A database's session lives as long as its connection, on which only TCP sends heartbeats.

@@ -280,6 +280,14 @@ impl<'r> Run<'r> {
             let has_no_room = it.fault.is_some_and(|it| without_room.contains(&it));
             !(is_end || has_no_room && is_needless(it))
         });
+        // What a needless fault has done at its end is no cause either.
+        for place in 0..self.steps.len() {
+            let behind = self.fault_behind(self.steps[place].record);
+            let step = &mut self.steps[place];
+            if step.tone == Tone::Fault && behind.is_some_and(|it| self.needless.contains(&it)) {
+                step.tone = Tone::Plain;
+            }
+        }
     }
 
     fn name(&self, node: NodeId) -> &'r str {

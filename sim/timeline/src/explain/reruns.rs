@@ -9,7 +9,7 @@ use fencepost_scenario::story::Mechanism;
 use super::chain::Chain;
 use crate::judge::{Violation, ViolationKind};
 use crate::scenario::{Outcome, Scenario, TokenFrom};
-use crate::words::count;
+use crate::words::{count, list};
 use crate::world::history::FaultId;
 use crate::world::logging;
 
@@ -81,7 +81,7 @@ impl Reruns<'_> {
     /// Tries the seed without each of the faults that have struck, and returns those that the failure does not need.
     ///
     /// Each removal stays if the failure does, because two faults can stand in for each other. So the faults off the
-    /// chain go first, and the certain ones stay. The error has the removals so far, and says why there are no more.
+    /// chain go first, the main ones last, and the certain ones stay. The error has the removals so far, and says why there are no more.
     pub fn needless(
         &mut self,
         violation: &Violation,
@@ -100,12 +100,16 @@ impl Reruns<'_> {
                 && (it.kind.row().is_late
                     || it.at.elapsed().abs_diff(violation.at.elapsed()) <= SAME_TIME)
         };
-        let is_certain =
-            |id: &FaultId| chain.links.iter().any(|it| it.fault == *id && it.is_certain);
+        let links = |id: FaultId| chain.links.iter().filter(move |it| it.fault == id);
+        let is_certain = |id: &FaultId| links(*id).any(|it| it.is_certain);
+        let is_main = |id: &FaultId| links(*id).any(|it| it.is_main);
         let mut open = Vec::from_iter(struck.iter().copied().filter(|it| !is_certain(it)));
-        open.order_by_key(|it| (chain.names(*it), *it));
+        open.order_by_key(|it| (chain.names(*it), is_main(it), *it));
         let mut needless = Vec::new();
         for (tried, fault) in open.iter().enumerate() {
+            if is_main(fault) && needless.len() + 1 == struck.len() {
+                break;
+            }
             let mut without = self.scenario.clone().with_fixed_duration(None);
             without.draw_no_faults();
             let kept = struck.iter().filter(|it| *it != fault && !needless.contains(*it));
@@ -136,10 +140,15 @@ impl Reruns<'_> {
         timing: &[FaultId],
     ) -> Option<String> {
         let names = |faults: &[FaultId]| {
-            let name = |it: &FaultId| {
-                let it = &self.outcome.run.faults[it.0 as usize];
-                format!("{} of {}", it.fault.kind(), it.began_at.unwrap_or_default())
+            let fault = |id: &FaultId| &self.outcome.run.faults[id.0 as usize];
+            let short = |id: &FaultId| {
+                format!("{} of {}", fault(id).fault.kind(), fault(id).began_at.unwrap_or_default())
             };
+            let name =
+                |id: &FaultId| match struck.iter().any(|it| it != id && short(it) == short(id)) {
+                    true => format!("{} on {}", short(id), list(fault(id).fault.action.sides().0)),
+                    false => short(id),
+                };
             Vec::from_iter(faults.iter().map(name)).join(" and the ")
         };
         let needed = Vec::from_iter(struck.iter().copied().filter(|it| !needless.contains(it)));

@@ -103,7 +103,6 @@ impl<'r> Run<'r> {
     /// Returns the records that sent the requests behind a step.
     fn behind(&self, step: &Step) -> Vec<RecordId> {
         let Some(record) = self.history.record(step.record) else { return Vec::new() };
-        let all = &self.exchanges.all;
         let causes = match self.history.note_of(record) {
             Some(Note::Acquired { granted_by, .. }) => {
                 [granted_by.map(|it| RecordId(it.0)), record.cause]
@@ -118,7 +117,7 @@ impl<'r> Run<'r> {
                 .into_iter()
                 .flatten()
                 .filter_map(|it| self.exchanges.at(it))
-                .map(|it| all[it].sent),
+                .flat_map(|it| self.with_its_script(it)),
         );
         if !direct.is_empty() {
             return direct;
@@ -126,6 +125,21 @@ impl<'r> Run<'r> {
         let remover =
             self.facts.losses.iter().find(|it| it.record == step.record).and_then(|it| it.remover);
         Vec::from_iter(remover.or(step.actor).and_then(|it| self.request_behind(it, step.record)))
+    }
+
+    /// Returns the records that sent a request and the script that it follows up. A client acts on the last reply,
+    /// such as that of `WAIT`, although the script has the news.
+    fn with_its_script(&self, last: usize) -> impl Iterator<Item = RecordId> {
+        let all = &self.exchanges.all;
+        let before = |it: &&Exchange<'r>| {
+            let cause = self.history.record(it.sent)?.cause?;
+            let earlier = &all[self.exchanges.at(cause)?];
+            let follows = earlier.server == it.server && earlier.received == Some(cause);
+            (follows && !it.has_changed() && !it.is_push()).then_some(earlier)
+        };
+        let script =
+            std::iter::successors(Some(&all[last]), before).find(|it| !it.script.is_empty());
+        script.map(|it| it.sent).into_iter().chain([all[last].sent])
     }
 
     /// Returns the requests of a release that reach the servers at once. A late one has a line at its own time.

@@ -50,10 +50,13 @@ impl<'r> Run<'r> {
                 "Each process has its own mutex, so that of {one} does not keep {other} out."
             ));
         }
+        if let Some(cause) = [*first, *second].iter().find_map(|it| self.never_granted(it, chain)) {
+            return Some(cause);
+        }
         let early = self.early_release(first, second, chain);
         early.or_else(|| self.lost_lock(first, second, chain)).or_else(|| {
             let tokens = capitalised(&self.tokens(first, second)?);
-            let why = self.behind_tokens(first, second, chain).map(|it| format!(" {it}."));
+            let why = self.behind_tokens(first, second, chain).map(|it| format!(" {it}"));
             Some(format!("{tokens}.{}", why.unwrap_or_default()))
         })
     }
@@ -140,8 +143,15 @@ impl<'r> Run<'r> {
         let is_in_order = between().find(|it| order(it.2).is_some())?.0 > seen;
         let read = self.at(if is_in_order { seen } else { served });
         let (rival, other) = between().find_map(|it| Some((self.name(order(it.2)?.0), it.1.at)))?;
+        // What holds a write up until after that of the rival has made it stale.
+        let mut late = match other < self.at(sent) {
+            true => self.stops(client, Span(other, other)),
+            false => self.behind_late_write(write),
+        };
+        late.iter_mut().for_each(|it| it.is_main = false);
         Some(format!(
-            "{name} read the stock at {read}, {rival} changed it at {other}, and {name} overwrote that at {at}."
+            "{name} read the stock at {read}, {rival} changed it at {other}, and {name} overwrote that at {at}.{}",
+            chain.also(late)
         ))
     }
 
@@ -182,7 +192,7 @@ impl<'r> Run<'r> {
             }
             chain.is_whole = true;
             let stops = self.stops(first.node, Span(released, self.at(sent)));
-            let more = [stops, late].concat().into_iter().map(|it| Link { is_certain: false, ..it });
+            let more = [stops, late].concat().into_iter().map(|it| Link { is_main: false, ..it });
             format!(
                 "The release comes before the commit: {name} released the lock at {released}, and committed at {}.{}",
                 self.at(write),
@@ -206,11 +216,17 @@ impl<'r> Run<'r> {
                 .and_then(|_| self.handover(first, second));
         }
         let (wiped, loss) = (self.wiped(first, second), self.loss(first, second));
-        let is_alone = !self.facts.has_leader;
+        let (is_alone, mut more) = (!self.facts.has_leader, String::new());
+        let by_design = self.granted_by_design(first, second);
         let cause = match (ending, wiped.last()) {
+            (Ending::NeverThere | Ending::NotEnded, None) if by_design.is_some() => {
+                chain.is_whole = true;
+                by_design?
+            }
             (Ending::NeverThere, _) if old != new && !self.is_majority && is_alone => {
                 let links = self.behind_failover([old?, new?], first.granted, second.begin);
                 chain.is_open_among_servers = true;
+                more.extend(self.kept_granting([first, second], &links));
                 let [old, new] = [old?, new?].map(|it| self.name(it));
                 format!(
                     "{new} never had the {noun} that {name} got from {old}{}",
@@ -219,7 +235,7 @@ impl<'r> Run<'r> {
             }
             (Ending::Forgotten | Ending::NeverThere, Some(wiped)) if is_alone => {
                 chain.is_open_among_servers = !self.is_majority && self.roles.servers.len() > 1;
-                let because = chain.because(vec![self.behind_restart(wiped.fault, true)]);
+                let because = chain.because(vec![self.behind_wipe(wiped.fault, true)]);
                 format!(
                     "{} restarted without the {noun} of {name}{because}",
                     self.name(wiped.server)
@@ -234,7 +250,6 @@ impl<'r> Run<'r> {
                 self.how_lost(loss?, ending == Ending::ExpiredEarly)? + &self.why_lost(loss?, chain)
             }
         };
-        let mut more = String::new();
         if self.is_majority {
             more += &chain.also(self.rest_of_majority(first, second));
         }
@@ -247,6 +262,45 @@ impl<'r> Run<'r> {
         more += &chain.also(late.unwrap_or_default());
         more.extend(self.tokens(first, second).map(|it| format!(" {}.", capitalised(&it))));
         Some(format!("{cause}.{more}"))
+    }
+
+    /// A product names the notes with which its servers grant a lock that is taken, and says why they do.
+    fn granted_by_design(&self, first: &Hold, second: &Hold) -> Option<String> {
+        let causes = self.scenario.backend.as_ref()?.behaviour().causes;
+        let wait = self.asked(second)..second.begin;
+        let mut notes = self.history.notes().filter(|it| wait.contains(&it.0));
+        let (_, cause) = notes.find_map(|it| causes.iter().find(|one| one.0 == it.2.kind()))?;
+        let [one, other] = [first, second].map(|it| it.holder_name(self.history));
+        first
+            .overlaps(second)
+            .then(|| format!("{}, so {other} got the lock while {one} had it", capitalised(cause)))
+    }
+
+    /// A client goes on as the holder, although its request for the lock has failed.
+    fn never_granted(&self, hold: &Hold, chain: &mut Chain) -> Option<String> {
+        let note = self.history.note_of(self.history.record(hold.begin)?)?;
+        if !matches!(note, Note::Acquired { granted_by: None, reentered: false, .. }) {
+            return None;
+        }
+        let wait = self.asked(hold)..hold.begin;
+        let failed = self.exchanges.all.iter().rfind(|it| {
+            it.client == hold.node
+                && self.is_to_lock(it)
+                && wait.contains(&it.sent)
+                && (it.is_refused() || it.closed.is_some())
+        })?;
+        let span = Span(self.at(failed.sent), hold.from);
+        let (result, links) = match &failed.reply {
+            Some((reply, _)) if failed.is_refused() => (format!("got {}", reply.text), Vec::new()),
+            _ => ("failed".to_owned(), self.holdups(hold.node, span, &|it| it.sent == failed.sent)),
+        };
+        (chain.is_whole, chain.is_open_among_servers) = (failed.is_refused(), true);
+        Some(format!(
+            "{} worked without the lock from {} on: it ignored that its request {result}{}.",
+            hold.holder_name(self.history),
+            hold.from,
+            chain.because(links)
+        ))
     }
 
     fn tokens(&self, first: &Hold, second: &Hold) -> Option<String> {

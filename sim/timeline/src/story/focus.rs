@@ -10,6 +10,7 @@ use fencepost_models::shop::RedisStock;
 use crate::describe::LATE;
 use crate::judge::{Hold, HoldEnd, Level, LostWrite, Violation, ViolationKind};
 use crate::scenario::Outcome;
+use crate::world::SimTime;
 use crate::world::history::{Event, History, RecordId};
 
 /// All that one thread of a client does from its request for the lock until its next one.
@@ -86,14 +87,30 @@ impl<'o> Focus<'o> {
     }
 }
 
-/// Returns the last record of a stuck lock, if one of its waiters gets the lock after all.
+/// Returns when a client gets a stuck lock after all.
+pub fn recovery(history: &History, stuck: &Violation) -> Option<SimTime> {
+    if stuck.kind != ViolationKind::StuckLock {
+        return None;
+    }
+    let earlier = history.notes().take_while(|it| it.0 <= stuck.record);
+    let wanted = earlier.filter_map(|(_, record, note)| match note {
+        Note::Acquiring { lock, .. } if stuck.nodes.contains(&record.node) => Some(lock),
+        _ => None,
+    });
+    let wanted = wanted.last()?;
+    let ends_it = |node: NodeId, note: &Note| match note {
+        _ if stuck.nodes.contains(&node) => matches!(note, Note::Acquired { .. }),
+        // A lock in the memory of another process is another lock, whatever its name.
+        Note::Acquired { lock, granted_by, .. } => lock == wanted && granted_by.is_some(),
+        _ => false,
+    };
+    history.notes().find(|it| it.0 > stuck.record && ends_it(it.1.node, it.2)).map(|it| it.1.at)
+}
+
+/// Returns the last record of a stuck lock that does not stay stuck.
 fn before_recovery(history: &History, stuck: &Violation) -> Option<RecordId> {
-    let mut later =
-        history.notes().filter(|it| it.0 > stuck.record && stuck.nodes.contains(&it.1.node));
-    let grant = later
-        .find(|it| matches!(it.2, Note::Acquired { .. }))
-        .filter(|_| stuck.kind == ViolationKind::StuckLock)?;
-    let earlier = history.records().partition_point(|it| it.at + LATE < grant.1.at);
+    let granted = recovery(history, stuck)?;
+    let earlier = history.records().partition_point(|it| it.at + LATE < granted);
     // In a silent run, the record of the violation is already the one that ends the stall.
     Some(RecordId(earlier.checked_sub(1)? as u32))
 }

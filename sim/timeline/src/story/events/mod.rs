@@ -16,7 +16,7 @@ use fencepost_models::machine::NodeId;
 use fencepost_models::note::Note;
 use fencepost_models::zookeeper::protocol::SessionId;
 
-use super::focus::Focus;
+use super::focus::{Focus, recovery};
 use super::machines::{Machines, Rank};
 use super::steps::{Arrow, Fate, Need, Spot, Step, Tone};
 use crate::describe::{self, View as _};
@@ -153,9 +153,7 @@ impl<'o> Teller<'_, 'o> {
         let (tone, text) = match self.focus.violation {
             _ if is_told => return,
             Some(it) if it.kind == ViolationKind::TwoHolders && shows_holders => return,
-            Some(it) if it.kind.row().is_late => {
-                (Tone::Bad, self.kept_lock() + &it.kind.sentence(|row| row.clause))
-            }
+            Some(it) if it.kind.row().is_late => (Tone::Bad, self.stall(it)),
             Some(it) => {
                 let clause = match self.is_late_with_token(it) {
                     true => "the earlier grant has the higher token".to_owned(),
@@ -183,8 +181,20 @@ impl<'o> Teller<'_, 'o> {
             })
     }
 
-    /// Begins a sentence about a lock that a server has for a client which does not use it.
-    fn kept_lock(&mut self) -> String {
+    /// Tells a stall. A lock is stuck for good only if nobody gets it later, and if no lease will end it.
+    fn stall(&mut self, violation: &Violation) -> String {
+        let (kept, has_lease) = self.kept_lock().unwrap_or_default();
+        kept + &match recovery(self.machines.state.history(), violation) {
+            Some(at) => format!("no buyer gets the lock until {at}"),
+            None if has_lease && violation.kind == ViolationKind::StuckLock => {
+                "no buyer can take the lock until that lease runs out".to_owned()
+            }
+            None => violation.kind.sentence(|row| row.clause),
+        }
+    }
+
+    /// Begins a sentence about a lock that a server has for a client which does not use it, and says whether it expires.
+    fn kept_lock(&mut self) -> Option<(String, bool)> {
         let state = &self.machines.state;
         let kept = state.roles.servers.iter().filter_map(|server| {
             let grant = *self.machines.grants(*server).first()?;
@@ -194,9 +204,7 @@ impl<'o> Teller<'_, 'o> {
         // A waiter can have some of the independent servers for a moment, so the oldest grant counts.
         let kept = Vec::from_iter(kept);
         let oldest = kept.iter().min_by_key(|it| it.2.granted).map(|it| it.1);
-        let Some((server, owner, grant)) = kept.into_iter().find(|it| Some(it.1) == oldest) else {
-            return String::new();
-        };
+        let (server, owner, grant) = kept.into_iter().find(|it| Some(it.1) == oldest)?;
         if self
             .focus
             .violation
@@ -204,7 +212,11 @@ impl<'o> Teller<'_, 'o> {
         {
             self.kept_grant(owner, &grant);
         }
-        format!("{server} keeps the lock for {}, which does not use it, and ", self.name(owner))
+        let text = format!(
+            "{server} keeps the lock for {}, which does not use it, and ",
+            self.name(owner)
+        );
+        Some((text, grant.until_ms.is_some()))
     }
 
     fn add(&mut self, need: Need, text: &str) -> &mut Step {

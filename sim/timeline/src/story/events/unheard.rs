@@ -6,8 +6,8 @@ use fencepost_models::note::Note;
 
 use super::{Fate, Need, Step, Teller, arrows_to};
 use crate::describe::{LATE, View as _};
-use crate::owners::Grant;
-use crate::world::history::RecordId;
+use crate::owners::{End, Grant, Lost};
+use crate::world::history::{Event, Record, RecordId, SignedNanos};
 
 impl Teller<'_, '_> {
     /// A server has kept this grant until now, and no client could get the lock.
@@ -29,9 +29,10 @@ impl Teller<'_, '_> {
         }
     }
 
-    /// Returns the step of a grant that has just expired, if its client has learned of it only much later.
-    pub(super) fn late_grant(&mut self, owner: NodeId, grant: &Grant<'_>) -> Option<RecordId> {
-        let history = self.machines.state.history();
+    /// Returns the step of a grant that has just ended, if the step in which its client learns of it comes too late:
+    /// after that end, after the clock jump behind it, or after much of the lease.
+    pub(super) fn late_grant(&mut self, owner: NodeId, lost: &Lost<'_>) -> Option<RecordId> {
+        let (history, grant) = (self.machines.state.history(), &lost.grant);
         let learned = self.learned_at(owner, grant)?;
         let [granted, known] =
             [grant.granted, learned].map(|it| history.record(it).map(|it| it.at));
@@ -40,7 +41,15 @@ impl Teller<'_, '_> {
             (known?.saturating_since(granted?), self.record.at.saturating_since(granted?));
         let is_of_turn =
             self.focus.turns.iter().any(|it| it.began == Some(learned) && it.asked < grant.granted);
-        if delay < LATE.max(lease / 4) || !is_of_turn {
+        let mut unheard =
+            (grant.granted.0..learned.0).filter_map(|it| history.record(RecordId(it)));
+        let is_jump = |it: &Record| {
+            it.node == self.record.node
+                && matches!(it.event, Event::ClockJumped { by_nanos: SignedNanos(1..) })
+        };
+        let is_late = self.id < learned
+            || lost.end == End::Expired && (delay >= LATE.max(lease / 4) || unheard.any(is_jump));
+        if !is_late || !is_of_turn {
             return None;
         }
         let topic = Some(("late grant", learned));

@@ -1,0 +1,235 @@
+//! Each of these runs once had a line that was untrue, or that stood in the wrong place.
+
+use fencepost::prelude::*;
+use fencepost_stories::of_corpus;
+
+use crate::why::{sale, says};
+
+const CUTS_AND_DEATHS: &str =
+    r#"kinds = ["crash", "partition", "one-way-partition", "power-loss"]"#;
+const LONG_WORK: &str = r#", hold = "20s..60s""#;
+
+/// `faults` has the keys of the random faults, and `hold` further keys of the shop.
+fn drawn(
+    seed: u64,
+    [backend, lock]: [&str; 2],
+    seconds: u32,
+    hold: &str,
+    faults: &str,
+) -> Scenario {
+    let rest = format!(
+        "duration = \"{seconds}s\"\nshop = {{ stock = 1000, buyers = 3, work = \"100ms..1s\"{hold} }}\n\
+         random_faults = {{ focused = true, {faults} }}"
+    );
+    sale(seed, backend, lock, &rest)
+}
+
+fn cut(seed: u64, lock: [&str; 2], seconds: u32, hold: &str, faults: &str) -> Scenario {
+    drawn(seed, lock, seconds, hold, &format!("{CUTS_AND_DEATHS}, {faults}"))
+}
+
+fn trace(sale: &Scenario) -> String {
+    report::trace(sale, &sale.run(sale.seed).expect("it runs"))
+}
+
+#[test]
+fn a_crash_behind_a_partition_is_not_blamed() {
+    let faults = r#"duration = "40s"
+faults = [
+  { kind = "crash", node = "store", for = "20s", when = { event = "acquired" } },
+  { kind = "one-way-partition", from = ["holder"], to = ["store"], for = "20s", when = { event = "acquired" } },
+]"#;
+    says(
+        &sale(0, r#""redis""#, r#""set-nx", ttl = "5s""#, faults),
+        &["because a one-way partition of 20 s held up the connection", "!a crash of"],
+    );
+    says(
+        &cut(325_001, ["'redis'", "'redis-py', ttl = '30s'"], 90, "", "max = 6"),
+        &["because a one-way partition of 60 s", "store crashes. (not needed)", "!a crash of"],
+    );
+}
+
+#[test]
+fn a_dead_server_only_shifts_the_timing_if_a_partition_outlasts_the_session() {
+    says(
+        &cut(306_007, ["'etcd'", "'etcd-mutex'"], 90, LONG_WORK, "max = 6"),
+        &[
+            "because a one-way partition of 66 s held up the reply from etcd-2 to buyer-2.",
+            "etcd-1 loses power. (timing only)",
+        ],
+    );
+    says(
+        &cut(354_027, ["'consul'", "'consul-lock'"], 90, "", "max = 6"),
+        &["because a partition of 22.5 s", "consul-3 loses power. (timing only)", "!a power loss"],
+    );
+}
+
+#[test]
+fn why_follows_a_session_to_the_leader_and_to_its_successor() {
+    let curator = |seed, timeout| {
+        let lock = format!("'curator', session_timeout = '{timeout}'");
+        cut(seed, ["'zookeeper'", &lock], 90, LONG_WORK, "max = 6, pairs = true")
+    };
+    says(
+        &curator(355_035, "5s"),
+        &["a one-way partition of 5 s kept zk-2, the server of buyer-3, from the leader zk-3."],
+    );
+    says(
+        &curator(388_006, "10s"),
+        &["after it had opened a new one at 79.312s, because a power loss of zk-3"],
+    );
+}
+
+#[test]
+fn two_faults_of_one_kind_and_time_have_two_names() {
+    let lock = ["'redis-sentinel'", "'redisson'"];
+    says(
+        &cut(346_004, lock, 90, LONG_WORK, "max = 6, pairs = true"),
+        &["The power-loss of 10.006s on redis-2 only shifts the timing."],
+    );
+}
+
+#[test]
+fn a_drift_that_is_long_over_only_shifts_the_timing() {
+    let lock = ["'redis-cluster'", "'set-nx', ttl = '5s'"];
+    says(
+        &drawn(219_000, lock, 150, ", hold = '1s..4s'", "max = 6"),
+        &["runs too fast for 7.5 s. (timing only)", "!needs a clock drift"],
+    );
+}
+
+#[test]
+fn only_an_order_that_was_sent_has_an_unknown_fate() {
+    const UNKNOWN: &str = "never learns what became of its order";
+    const UNSENT: &str = "gives its order up before it has sent it";
+    let with = |lock: &str, fault: &str| {
+        let rest = format!(
+            "duration = '40s'\nshop = {{ stock = 1, buyers = 1, work = '1s' }}\nfaults = [{{ {fault} }}]"
+        );
+        let text = trace(&sale(0, "'redis'", lock, &rest));
+        [UNKNOWN, UNSENT].map(|it| text.contains(it))
+    };
+    let down = "kind = 'crash', node = 'store', at = '0s'";
+    let silent = "kind = 'hold-message', from = 'store', to = 'buyer-1', for = '35s'";
+    for lock in ["'set-nx'", "'conditional-update'"] {
+        assert_eq!(with(lock, down), [false, true], "{lock}");
+    }
+    assert_eq!(with("'set-nx'", &format!("{silent}, at = '0s'")), [false, true]);
+    let after_read = format!("{silent}, when = {{ event = 'stock-seen' }}");
+    assert_eq!(with("'set-nx'", &after_read), [true, false]);
+    assert_eq!(with("'conditional-update'", &format!("{silent}, at = '0s'")), [true, false]);
+}
+
+#[test]
+fn a_grant_stands_before_the_clock_jump_and_the_expiry_that_end_it() {
+    let jump = "{ kind = 'clock-jump', node = 'redis', by = '60s', when = { event = 'key-set' } }";
+    let slow =
+        "{ kind = 'pause', node = 'requester', for = '200ms', when = { event = 'key-set' } }";
+    for faults in [jump.to_owned(), format!("{jump}, {slow}")] {
+        let rest = format!(
+            "duration = '10s'\nshop = {{ stock = 1, buyers = 2, hold = '2s', rivals_after = '50ms' }}\nfaults = [{faults}]"
+        );
+        let sale = sale(0, "'redis'", "'set-nx'", &rest);
+        let story = sale.story(&sale.run(0).unwrap());
+        let steps =
+            ["redis grants the lock to buyer-1", "jumps forward", "lease of buyer-1 runs out"];
+        let places = steps.map(|it| story.find(it));
+        assert!(places[0].is_some() && places.is_sorted(), "{story}");
+    }
+}
+
+#[test]
+fn a_failed_unlock_stands_above_its_wait() {
+    says(
+        &cut(318_001, ["'redis-cluster'", "'redisson'"], 150, LONG_WORK, "max = 4"),
+        &["no longer its own. on redis-2: RLock.unlock → not the holder on redis-2: WAIT 1 1000"],
+    );
+}
+
+#[test]
+fn only_a_stall_without_an_end_is_said_to_last() {
+    says(
+        &drawn(212_050, ["'redis'", "'set-nx-plain-del', ttl = '5s'"], 90, "", "max = 4"),
+        &[
+            "no buyer gets the lock until 61.020s.",
+            "A clock jump of 50 s forward on redis moved the end of the lease",
+            "!any more",
+        ],
+    );
+    says(
+        &drawn(260_013, ["'redis'", "'set-nx', ttl = '5s'"], 90, "", "max = 6, pairs = true"),
+        &["no buyer can take the lock until that lease runs out.", "!any more"],
+    );
+    says(&of_corpus("granted-after-timeout"), &["no buyer can take the lock any more."]);
+}
+
+#[test]
+fn the_lock_of_a_session_has_nothing_to_do_with_a_disk() {
+    says(&of_corpus("pg-committed-token"), &["ended all its sessions", "!its disk"]);
+    says(&of_corpus("power-loss-aof-everysec"), &["wiped all that was not on its disk"]);
+}
+
+#[test]
+fn why_says_that_an_old_master_kept_granting() {
+    says(
+        &of_corpus("cluster-minority-min-replicas"),
+        &["The old master redis-2 kept granting the lock: buyer-1 got it there at 82.782s."],
+    );
+    says(&of_corpus("sentinel-lost-lock"), &["!kept granting"]);
+}
+
+#[test]
+fn each_second_grant_names_the_other_holder() {
+    says(
+        &drawn(231_002, ["'redis-cluster'", "'redisson'"], 90, "", "max = 6"),
+        &["✖ buyer-1 gets the lock from the old master redis-2, while buyer-3 still believes"],
+    );
+}
+
+#[test]
+fn a_lease_that_nothing_renews_is_in_the_heading_and_in_why() {
+    says(
+        &of_corpus("solid-queue-long-job"),
+        &[
+            "leases of 300s (renewed) and 180s (never renewed)",
+            "because the work took longer than the 180 s that no heartbeat extends.",
+        ],
+    );
+}
+
+#[test]
+fn why_names_a_shared_connection_and_an_ignored_error() {
+    says(&of_corpus("mysql-pool"), &["why The pool lends the connection that has the lock"]);
+    says(
+        &of_corpus("pg-ignored-timeout"),
+        &[
+            "why buyer-2 worked without the lock from 1.003s on: it ignored that its request got ERROR",
+        ],
+    );
+}
+
+#[test]
+fn why_names_what_has_held_up_the_write_of_the_second_holder() {
+    let lock = ["'redis'", "'setnx-expire', ttl = '30s'"];
+    says(
+        &drawn(416_001, lock, 90, "", "max = 6"),
+        &[
+            "at 9.253s. A message delay of 6 s held up the write from buyer-3 to store.",
+            "!also needs",
+        ],
+    );
+}
+
+#[test]
+fn the_restart_after_a_needless_fault_is_not_marked_as_a_cause() {
+    says(
+        &drawn(
+            408_000,
+            ["'redis-sentinel'", "'set-nx', ttl = '10s'"],
+            150,
+            ", hold = '1s..4s'",
+            "max = 6, pairs = true",
+        ),
+        &["10.794s ↯ redis-1 starts again", "12.466s redis-1 starts again"],
+    );
+}
