@@ -78,6 +78,7 @@ fn why_follows_a_session_to_the_leader_and_to_its_successor() {
         &curator(388_006, "10s"),
         &["after it had opened a new one at 79.312s, because a power loss of zk-3"],
     );
+    says(&of_corpus("curator-kept-place"), &["also needs a crash of zk-3", "!timing only"]);
 }
 
 #[test]
@@ -160,7 +161,9 @@ fn only_a_stall_without_an_end_is_said_to_last() {
         &drawn(260_013, ["'redis'", "'set-nx', ttl = '5s'"], 90, "", "max = 6, pairs = true"),
         &["no buyer can take the lock until that lease runs out.", "!any more"],
     );
-    says(&of_corpus("granted-after-timeout"), &["no buyer can take the lock any more."]);
+    for endless in ["granted-after-timeout", "redisson-multi-unlock"] {
+        says(&of_corpus(endless), &["no buyer can take the lock any more."]);
+    }
 }
 
 #[test]
@@ -175,7 +178,9 @@ fn why_says_that_an_old_master_kept_granting() {
         &of_corpus("cluster-minority-min-replicas"),
         &["The old master redis-2 kept granting the lock: buyer-1 got it there at 82.782s."],
     );
-    says(&of_corpus("sentinel-lost-lock"), &["!kept granting"]);
+    for before_the_crash in ["sentinel-lost-lock", "sentinel-cut-link"] {
+        says(&of_corpus(before_the_crash), &["!kept granting"]);
+    }
 }
 
 #[test]

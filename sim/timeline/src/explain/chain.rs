@@ -155,13 +155,13 @@ impl<'r> Run<'r> {
         own.filter(|it| Rank::after(it.2) == Some(Rank::Master)).last().map(|it| it.1)
     }
 
-    /// Returns a further sentence if the old master has made one of two grants after a fault of the failover had begun.
+    /// Returns a further sentence if the old master has made one of two grants after the faults of the failover had begun.
     pub fn kept_granting(&self, both: [&Hold; 2], failover: &[Link]) -> Option<String> {
         let [one, other] = both.map(|it| self.history.record(it.granted));
         let grants = [one?, other?];
-        let heir = self.promotion(grants.map(|it| it.node), both[1].begin)?.node;
-        let began = failover.iter().filter_map(|it| self.fault(it.fault).began_at).min()?;
-        let (grant, hold) = grants.into_iter().zip(both).find(|it| it.0.node != heir)?;
+        let promotion = self.promotion(grants.map(|it| it.node), both[1].begin)?;
+        let began = failover.iter().filter_map(|it| self.fault(it.fault).began_at).max()?;
+        let (grant, hold) = grants.into_iter().zip(both).find(|it| it.0.node != promotion.node)?;
         (began < grant.at).then(|| {
             let [old, holder] = [grant.node, hold.node].map(|it| self.name(it));
             format!(

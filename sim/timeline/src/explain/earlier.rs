@@ -8,7 +8,8 @@ use super::facts::Loss;
 use super::rows::Row;
 use crate::judge::Hold;
 use crate::story::focus::Turn;
-use crate::story::steps::{Step, Tone};
+use crate::story::steps::{Need, Step, Tone};
+use crate::words::list;
 use crate::world::history::RecordId;
 
 impl<'r> Run<'r> {
@@ -37,6 +38,28 @@ impl<'r> Run<'r> {
             });
             let until = next.map_or(RecordId(u32::MAX), |it| it.0);
             self.turns.push(Turn { client, thread, asked, began, ordered: None, until });
+        }
+    }
+
+    /// A story names only the holders whose grant it tells. This report has the requests of the others too.
+    pub fn name_other_holders(&mut self) {
+        let is_second_grant = |it: &&mut Step| it.tone == Tone::Bad && it.need == Need::Turn;
+        for step in self.steps.iter_mut().filter(is_second_grant) {
+            let Some(own) = self.holds.iter().find(|it| it.begin == step.record) else { continue };
+            let others = self.holds.iter().filter(|it| {
+                it.lock == own.lock
+                    && it.holder() != own.holder()
+                    && !it.reentered
+                    && it.stands_at(own.begin)
+            });
+            let names = Vec::from_iter(others.map(|it| it.holder_name(self.history)));
+            if names.is_empty() || step.text.contains(" still believe") {
+                continue;
+            }
+            let believe =
+                if names.len() == 1 { "believes that it holds" } else { "believe that they hold" };
+            let text = step.text.trim_end_matches('.');
+            step.text = format!("{text}, while {} still {believe} it.", list(&names));
         }
     }
 

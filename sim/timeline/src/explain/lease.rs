@@ -23,7 +23,9 @@ impl<'r> Run<'r> {
         chain.is_open_among_servers |= self.facts.has_leader;
         chain.is_whole |= loss.end == End::Evicted;
         let links = self.behind_loss(loss);
-        chain.has_enough |= links.iter().any(|it| self.is_enough(it, loss));
+        // A session that its client has left can be alive only because a new leader has extended it.
+        chain.has_enough |=
+            self.left_session(loss).is_none() && links.iter().any(|it| self.is_enough(it, loss));
         if links.is_empty() && self.is_outlasted(loss) {
             chain.is_whole = true;
             return ", because the work took longer and no renewal was sent".to_owned();

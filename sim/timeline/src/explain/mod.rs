@@ -185,6 +185,7 @@ impl Explanation {
         };
         run.find_stall();
         run.add_other_holders();
+        run.name_other_holders();
         run.leave_out_other_turns();
         // The story of a refusal has two holders, but is about no violation.
         let violation =

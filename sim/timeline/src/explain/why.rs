@@ -144,11 +144,15 @@ impl<'r> Run<'r> {
         let read = self.at(if is_in_order { seen } else { served });
         let (rival, other) = between().find_map(|it| Some((self.name(order(it.2)?.0), it.1.at)))?;
         // What holds a write up until after that of the rival has made it stale.
-        let mut late = match other < self.at(sent) {
-            true => self.stops(client, Span(other, other)),
-            false => self.behind_late_write(write),
+        let (late, when) = match other < self.at(sent) {
+            true => (self.stops(client, Span(other, other)), ", between its read and its write"),
+            false => (self.behind_late_write(write), ""),
         };
-        late.iter_mut().for_each(|it| it.is_main = false);
+        let late = Vec::from_iter(late.into_iter().map(|it| Link {
+            is_main: false,
+            clause: it.clause + when,
+            ..it
+        }));
         Some(format!(
             "{name} read the stock at {read}, {rival} changed it at {other}, and {name} overwrote that at {at}.{}",
             chain.also(late)

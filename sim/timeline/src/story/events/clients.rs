@@ -8,7 +8,7 @@ use super::super::focus::{Turn, is_second_piece, sender};
 use super::super::machines::Rank;
 use super::{Fate, Need, Spot, Teller, Tone, arrow, arrows_to};
 use crate::describe::{Glyph, View as _};
-use crate::judge::{ViolationKind, holds};
+use crate::judge::ViolationKind;
 use crate::words::count;
 use crate::words::list;
 use crate::world::SimTime;
@@ -305,16 +305,13 @@ impl Teller<'_, '_> {
             |it: &NodeId| mark(it).is_some() && grantors.iter().any(|own| mark(own) == mark(it));
         let (copied, uncopied): (Vec<NodeId>, Vec<NodeId>) =
             replicas.into_iter().partition(has_copy);
-        // A third holder has no steps, and the end does not rest on it. It has a name only if it is the only rival.
+        // A third holder has no steps, and the end does not rest on it.
         let is_rival = |it: &&NodeId| {
             **it != client && self.believes(**it) && self.focus.turn(**it, self.id).is_some()
         };
-        let mut others = Vec::from_iter(
+        let others = Vec::from_iter(
             roles.clients.iter().filter(is_rival).map(|it| self.name(*it).to_owned()),
         );
-        if is_second && others.is_empty() {
-            others = self.other_holders();
-        }
         if is_second && !others.is_empty() {
             let believe =
                 if others.len() == 1 { "believes that it holds" } else { "believe that they hold" };
@@ -344,17 +341,6 @@ impl Teller<'_, '_> {
         }
         self.restarted.clear();
         self.promoted = None;
-    }
-
-    /// Returns the names of the other clients and threads that hold the lock of the current grant.
-    fn other_holders(&self) -> Vec<String> {
-        let history = self.machines.state.history();
-        let all = self.holds.get_or_init(|| holds(history));
-        let Some(own) = all.iter().find(|it| it.begin == self.id) else { return Vec::new() };
-        let others = all.iter().filter(|it| {
-            it.lock == own.lock && it.holder() != own.holder() && it.stands_at(self.id)
-        });
-        others.filter(|it| !it.reentered).map(|it| it.holder_name(history)).collect()
     }
 
     /// The store has issued a token. The read that gets it takes the place of this step.

@@ -216,7 +216,13 @@ impl<'o> Teller<'_, 'o> {
             "{server} keeps the lock for {}, which does not use it, and ",
             self.name(owner)
         );
-        Some((text, grant.until_ms.is_some()))
+        // A lease that is renewed although nobody uses the lock may never run out.
+        let history = self.machines.state.history();
+        let ends = self.holds.get_or_init(|| holds(history)).iter().map(|it| it.end);
+        let used = ends.filter(|it| *it <= self.id).fold(grant.granted, RecordId::max);
+        let at = |id| history.record(id).map(|it| it.at);
+        let is_renewed = at(grant.said) > at(used).map(|it| it + describe::LATE);
+        Some((text, grant.until_ms.is_some() && !is_renewed))
     }
 
     fn add(&mut self, need: Need, text: &str) -> &mut Step {

@@ -342,8 +342,9 @@ impl Teller<'_, '_> {
         // A fault has delayed the request that removes the lock.
         let mut causes =
             self.faults_so_far(&|sides| remover.is_some_and(|it| sides.concat().contains(&it)));
-        // A step of the queue has told how a znode came to be.
-        if (lost.end == End::Expired || !has_queue) && !is_known && !is_copy_of_earlier {
+        // In a queue, no reply tells a waiter of its grant.
+        let is_key = self.machines.is_key(&lost.grant);
+        if (lost.end == End::Expired || is_key) && !is_known && !is_copy_of_earlier {
             causes.extend(self.late_grant(owner, lost));
         }
         let step = self.add(if is_known { Need::Aside } else { Need::Turn }, &(text + &unaware));
