@@ -238,3 +238,17 @@ fn the_restart_after_a_needless_fault_is_not_marked_as_a_cause() {
         &["10.794s ↯ redis-1 starts again", "12.466s redis-1 starts again"],
     );
 }
+
+#[test]
+fn the_correction_of_a_clock_has_its_step_and_leaves_the_lease_its_length() {
+    says(
+        &drawn(
+            531_006,
+            ["'redis-cluster'", "'redisson'"],
+            150,
+            ", hold = '1s..4s'",
+            "max = 6, pairs = true",
+        ),
+        &["The clock of redis-2 is right again.", "after only 3 s of its 30 s"],
+    );
+}

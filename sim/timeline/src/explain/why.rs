@@ -384,6 +384,7 @@ impl<'r> Run<'r> {
         };
         let is_asked =
             self.history.record(loss.renewed)?.cause.and_then(|it| self.exchanges.at(it)).is_some();
+        let lease = loss.lease.or(self.scenario.granted_lease());
         Some(match loss.end {
             // A database ends no lease by itself.
             End::Expired if noun == "lock" && loss.rival.is_some() => {
@@ -394,11 +395,11 @@ impl<'r> Run<'r> {
             }
             End::Expired
                 if is_early
-                    && loss.lease.is_some_and(|it| {
+                    && lease.is_some_and(|it| {
                         self.at(loss.record) + super::LATE < self.at(loss.renewed) + it
                     }) =>
             {
-                let lease = spaced(rounded(loss.lease?));
+                let lease = spaced(rounded(lease?));
                 format!("The {noun} of {name} expired on {server} after only {age} of its {lease}")
             }
             // The age of a key that came from a disk or from a master is not that of its lease.

@@ -266,8 +266,11 @@ impl<'o> Machines<'o> {
             },
             Note::KeySet { .. } | Note::Granted { .. } => {
                 let grant = self.grants(node).into_iter().find(|it| it.said == id);
-                if let Some(whole) = grant.and_then(|it| self.lease_left(node, &it, record.at)) {
-                    self.leases.insert(node, whole);
+                match grant.map(|it| (it.until_ms, self.lease_left(node, &it, record.at))) {
+                    Some((_, Some(whole))) => _ = self.leases.insert(node, whole),
+                    // A clock that has jumped back can put the end before the start of the run.
+                    Some((Some(_), None)) => _ = self.leases.remove(&node),
+                    _ => {}
                 }
             }
             _ => {}

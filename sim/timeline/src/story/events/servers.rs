@@ -10,6 +10,7 @@ use super::{Fate, Need, Spot, Teller, Tone, arrow, arrows_to};
 use crate::describe::View as _;
 use crate::judge::holds;
 use crate::words;
+use crate::world::history::{Event, Record, SignedNanos};
 
 impl Teller<'_, '_> {
     pub(super) fn of_server(&mut self, note: &Note) {
@@ -347,6 +348,16 @@ impl Teller<'_, '_> {
         if (lost.end == End::Expired || is_key) && !is_known && !is_copy_of_earlier {
             causes.extend(self.late_grant(owner, lost));
         }
+        // The correction of a clock that was behind ends a lease as any jump forward does.
+        let history = self.machines.state.history();
+        let is_jump = |it: &Record| {
+            it.node == server
+                && matches!(it.event, Event::ClockJumped { by_nanos: SignedNanos(1..) })
+        };
+        let since = self.steps.iter().map(|it| it.record).filter(|it| lost.grant.said < *it);
+        causes.extend(
+            since.filter(|it| lost.end == End::Expired && history.record(*it).is_some_and(is_jump)),
+        );
         let step = self.add(if is_known { Need::Aside } else { Need::Turn }, &(text + &unaware));
         step.rests_on = causes;
         (step.about, step.topic, step.tone) = (about, topic, Tone::Fault);
