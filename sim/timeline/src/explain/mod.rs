@@ -185,6 +185,7 @@ impl Explanation {
         };
         run.find_stall();
         run.add_other_holders();
+        run.name_other_holders();
         run.leave_out_other_turns();
         // The story of a refusal has two holders, but is about no violation.
         let violation =
@@ -280,6 +281,14 @@ impl<'r> Run<'r> {
             let has_no_room = it.fault.is_some_and(|it| without_room.contains(&it));
             !(is_end || has_no_room && is_needless(it))
         });
+        // What a needless fault has done at its end is no cause either.
+        for place in 0..self.steps.len() {
+            let behind = self.fault_behind(self.steps[place].record);
+            let step = &mut self.steps[place];
+            if step.tone == Tone::Fault && behind.is_some_and(|it| self.needless.contains(&it)) {
+                step.tone = Tone::Plain;
+            }
+        }
     }
 
     fn name(&self, node: NodeId) -> &'r str {
