@@ -68,3 +68,14 @@ fn check_offers_no_token_for_a_stock_in_redis() {
         assert!(!cures.iter().any(is_token), "{cures:?}");
     }
 }
+
+/// With one item and one rival, that write changes nothing.
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn check_finds_the_late_write_that_undoes_several_sales() {
+    let limits = "pause=0s,cut=0s,clock=0s,late-write=10s,outages=never,all-limits=never";
+    let done = line(&format!(
+        "check redis-py --set timeout=30 --set stock_in=redis --set work=2s --assume {limits} --run late-write"
+    ));
+    assert!(stdout(&done).contains("level     loses-data"), "{}", stdout(&done));
+}

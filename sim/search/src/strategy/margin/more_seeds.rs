@@ -8,8 +8,9 @@
 use std::time::Duration;
 
 use fencepost_product::{Act, Need, Row, Sizes};
+use fencepost_world::judge::ViolationKind;
 
-use super::{BUSY_SEEDS, Lead, MORE_SEEDS, MarginSearch};
+use super::{BUSY_SEEDS, Goal, Lead, MORE_SEEDS, MarginSearch};
 use crate::base::{FIRST_CLIENT, part};
 use crate::choice::{Conditions, DRAWN_SEEDS, GRANT_SEEDS};
 use crate::moments::Kind;
@@ -40,7 +41,12 @@ impl MarginSearch<'_> {
     /// that comes late does harm only if a certain client has the lock by then. Each smaller margin
     /// renews the budget. Without a margin, the sizes lie above that of a near miss.
     fn among_other_clients(&mut self, rows: &[Row], conditions: &Conditions<'_>) {
-        let Some(row) = rows.first().filter(|it| it.act == Act::Cut) else { return };
+        // A stale write can also be harmless beside one rival, and undo the sales of several.
+        let is_write_open = self.found.least(Goal::LostData).is_none()
+            && self.found.runs.iter().any(|it| it.kinds.contains(&ViolationKind::StaleWrite));
+        let needs_others =
+            |it: &&Row| it.act == Act::Cut || it.act == Act::LateWrite && is_write_open;
+        let Some(row) = rows.first().filter(needs_others) else { return };
         let mut known_runs = self.found.runs.len();
         let mut budget_from = self.found.tally.events;
         for seed in BUSY_SEEDS {
@@ -48,7 +54,8 @@ impl MarginSearch<'_> {
                 known_runs = self.found.runs.len();
                 budget_from = self.found.tally.events;
             }
-            let margin = self.larger_margin();
+            let lost = self.found.least(Goal::LostData).filter(|_| row.act == Act::LateWrite);
+            let margin = lost.map(|it| it.size).or(self.larger_margin());
             // Most seeds try a tenth below the margin, where a failure is most likely.
             // Every third seed goes up to a third further down, to find a far smaller one.
             let further = |size| if seed % 3 == 2 { part(size / 3, seed) } else { Duration::ZERO };
