@@ -279,3 +279,12 @@ fn a_file_without_a_title_keeps_its_name_under_other_settings() {
         assert_eq!(report["scenario"], "sale");
     }
 }
+
+#[test]
+fn the_advice_for_a_plain_client_keeps_its_servers() {
+    let empty = folder("names/plain-client");
+    for typed in [&["check", "lettuce@sentinel"][..], &["check", "lettuce", "--on", "sentinel"]] {
+        let (_, _, error) = fencepost(&empty, typed);
+        assert!(error.contains("add `@sentinel` to that name"), "{error}");
+    }
+}
