@@ -252,3 +252,44 @@ fn the_correction_of_a_clock_has_its_step_and_leaves_the_lease_its_length() {
         &["The clock of redis-2 is right again.", "after only 3 s of its 30 s"],
     );
 }
+
+#[test]
+fn a_fault_only_shifts_the_timing_if_the_same_mechanism_fails_without_it() {
+    says(
+        &drawn(21_011_003, ["'redis-cluster'", "'redisson'"], 150, "", "max = 2, pairs = true"),
+        &["from buyer-3 to store. (timing only)", "!also needs"],
+    );
+}
+
+#[test]
+fn so_does_the_pause_of_an_earlier_holder() {
+    let lock = ["'redis'", "'set-nx', ttl = '5s'"];
+    says(
+        &drawn(21_000_000, lock, 90, ", hold = '1s..4s'", "max = 6, pairs = true"),
+        &["buyer-3 pauses for 25 s. (timing only)", "!also needs"],
+    );
+}
+
+#[test]
+fn a_failed_health_check_is_blamed_on_its_probes() {
+    says(
+        &drawn(21_038_024, ["'consul'", "'consul-lock'"], 90, "", "max = 6, pairs = true"),
+        &["of 30 s held up the probes of the host of buyer-2.", "take the lock 6 more times"],
+    );
+}
+
+#[test]
+fn the_lease_of_a_majority_ends_with_that_majority() {
+    let lock = ["'redis-independent'", "'node-redlock'"];
+    says(&drawn(21_034_000, lock, 150, "", "max = 6, pairs = true"), &["expired 8 s after the"]);
+}
+
+#[test]
+fn a_lost_reply_has_its_time_if_the_request_has_waited_on_the_server() {
+    says(
+        &drawn(21_005_018, ["'postgresql'", "'pg-advisory'"], 90, "", "max = 6, pairs = false"),
+        &[
+            "0.002s buyer-1: SELECT pg_advisory_lock(‹stock-lock›) → granted (the reply of 45.980s is",
+        ],
+    );
+}

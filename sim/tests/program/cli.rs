@@ -308,7 +308,10 @@ fn demo_tells_each_step_of_the_lab_and_only_full_has_the_log_of_the_servers() {
         // Only the picture has to show each holder.
         let steps = steps.iter().filter(|it| it.topic.is_none_or(|topic| topic.0 != "later"));
         for step in steps.map(|it| format!("{} {}", it.at, it.text)) {
-            rest = rest.split_once(&step).unwrap_or_else(|| panic!("{step}\n{told}")).1;
+            // A picture has a bar for a third holder, and the text names it.
+            let with_holder = format!("{}, while ", step.trim_end_matches('.'));
+            let found = rest.split_once(&step).or_else(|| rest.split_once(&with_holder));
+            rest = found.unwrap_or_else(|| panic!("{step}\n{told}")).1;
         }
     }
     assert!(

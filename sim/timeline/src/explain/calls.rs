@@ -221,6 +221,11 @@ impl<'r> Run<'r> {
             _ => {}
         }
         match (&it.reply, it.received) {
+            (Some((_, sent)), None)
+                if it.arrived.is_some_and(|at| is_late(self.history, at, *sent)) =>
+            {
+                remarks.push(format!("the reply of {} is not delivered", self.at(*sent)));
+            }
             (Some(_), None) => remarks.push("the reply is not delivered".to_owned()),
             (Some((_, sent)), Some(at)) if is_late(self.history, *sent, at) => {
                 remarks.push(format!(

@@ -378,6 +378,7 @@ impl<'r> Run<'r> {
             return !is_fast;
         }
         let is_open = chain.is_open_among_servers && is_among_servers;
-        chain.is_whole && !is_open && !is_fast && !self.turns.iter().any(has_hit)
+        // What has hit a third holder has only decided which clients collide, and when.
+        chain.is_whole && !is_open && !is_fast && !self.focus.turns.iter().any(has_hit)
     }
 }

@@ -128,7 +128,8 @@ impl<'r> Run<'r> {
         let has_no_step = |id: RecordId| self.steps.iter().all(|it| it.record != id);
         let sales = self.history.notes().take_while(|it| it.0 < self.focus.result);
         let sales = sales.filter(|it| matches!(it.2, Note::WriteTaken { .. }) && has_no_step(it.0));
-        let between = first..sales.last().map_or(last_call, |it| it.0.max(last_call));
+        let matters_until = sales.last().map_or(last_call, |it| it.0.max(last_call));
+        let between = first..self.steps.last()?.record;
         let is_told = |it: &Hold| {
             self.is_in_turn(it.node, it.begin)
                 || self.steps.iter().any(|step| step.record == it.begin)
@@ -138,7 +139,7 @@ impl<'r> Run<'r> {
                 .iter()
                 .filter(|it| between.contains(&it.begin) && !it.reentered && !is_told(it)),
         );
-        let first = others.first()?;
+        let first = others.first().filter(|it| it.begin < matters_until)?;
         let text = match others.len() {
             1 => format!("… {} takes the lock once, at {}.", self.name(first.node), first.from),
             times => format!("… clients take the lock {times} more times, from {} on.", first.from),

@@ -1,6 +1,7 @@
 //! Finds why a server has taken a grant from its holder: a wrong clock, a holder that was held up, its long work, or the
 //! release of a client that had lost its own lock.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use fencepost_faults::{Action, FaultClass};
@@ -207,6 +208,7 @@ impl<'r> Run<'r> {
         } else {
             links = longest([links, of_work].concat(), lease.length());
         }
+        self.name_probes(loss, lease, &mut links);
         if clocks.iter().any(|it| it.is_certain) {
             links.retain(|it| {
                 std::cmp::max(it.lasted * 2, LATE) >= lease.length() && it.lasted >= LATE
@@ -215,6 +217,24 @@ impl<'r> Run<'r> {
         }
         clocks.extend(links);
         clocks
+    }
+
+    /// Where other nodes probe the host of a holder, a fault ends its session through these probes.
+    fn name_probes(&self, loss: &Loss, lease: Span, links: &mut [Link]) {
+        let is_probe = |it: &Exchange<'_>| it.server == loss.owner;
+        let probes = self.exchanges.all.iter().filter(|it| is_probe(it));
+        let probers = BTreeSet::from_iter(probes.map(|it| it.client));
+        let failed =
+            Vec::from_iter(probers.into_iter().flat_map(|it| self.holdups(it, lease, &is_probe)));
+        let has_hit_probe = |link: &&mut Link| {
+            loss.end == End::SessionExpired
+                && self.fault(link.fault).fault.kind().is_of_links()
+                && failed.iter().any(|it| it.fault == link.fault)
+        };
+        for link in links.iter_mut().filter(has_hit_probe) {
+            let (noun, name) = (self.noun(link.fault), self.name(loss.owner));
+            link.clause = format!("{noun} held up the probes of the host of {name}");
+        }
     }
 
     /// A follower passes the heartbeats of its clients on to the leader, which ends the sessions.

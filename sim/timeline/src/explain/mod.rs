@@ -215,8 +215,15 @@ impl Explanation {
             .iter()
             .copied()
             .filter(|it| is_tried && !run.needless.contains(it) && !chain.names(*it));
-        let (timing, unexplained): (Vec<_>, Vec<_>) =
+        let (mut timing, mut unexplained): (Vec<_>, Vec<_>) =
             rest.partition(|it| run.only_shifts_timing(*it, &chain));
+        if let Some((reruns, violation)) = &mut reruns {
+            let needed =
+                Vec::from_iter(struck.iter().copied().filter(|it| !run.needless.contains(it)));
+            timing.extend(reruns.only_for_timing(violation.kind, &needed, &unexplained));
+            timing.order();
+            unexplained.retain(|it| !timing.contains(it));
+        }
         let needs = (!unexplained.is_empty()).then(|| {
             let also = if chain.links.is_empty() { "" } else { " also" };
             let nouns = Vec::from_iter(unexplained.iter().map(|it| run.noun(*it)));

@@ -110,12 +110,8 @@ impl Reruns<'_> {
             if is_main(fault) && needless.len() + 1 == struck.len() {
                 break;
             }
-            let mut without = self.scenario.clone().with_fixed_duration(None);
-            without.draw_no_faults();
             let kept = struck.iter().filter(|it| *it != fault && !needless.contains(*it));
-            without.faults = kept.map(|it| self.outcome.plan[it.0 as usize].clone()).collect();
-            without.duration = enough.min(self.outcome.run.simulated);
-            match self.run(without) {
+            match self.run_with(kept, enough) {
                 Ok(it) if it.verdict.violations.iter().any(is_same) && ending(&it) == as_it_is => {
                     needless.push(*fault)
                 }
@@ -130,6 +126,41 @@ impl Reruns<'_> {
             }
         }
         Ok(needless)
+    }
+
+    /// Returns those of the `open` faults without which the `needed` ones cause the same kind of failure, by the same
+    /// mechanism. It then comes at another time, or to other clients.
+    pub fn only_for_timing(
+        &mut self,
+        kind: ViolationKind,
+        needed: &[FaultId],
+        open: &[FaultId],
+    ) -> Vec<FaultId> {
+        let scenario = self.scenario;
+        let ending = |it: &Outcome| Mechanism::of(scenario, it, kind).map(|it| it.ending);
+        let as_it_is = ending(self.outcome);
+        let mut timing = Vec::new();
+        for fault in open {
+            let kept = needed.iter().filter(|it| *it != fault && !timing.contains(*it));
+            let without = self.run_with(kept, Duration::MAX);
+            if without.is_ok_and(|it| it.verdict.first(kind).is_some() && ending(&it) == as_it_is) {
+                timing.push(*fault);
+            }
+        }
+        timing
+    }
+
+    /// Runs the seed with only these of its faults, for no longer than it has run.
+    fn run_with<'f>(
+        &mut self,
+        faults: impl Iterator<Item = &'f FaultId>,
+        longest: Duration,
+    ) -> Result<Outcome, String> {
+        let mut fewer = self.scenario.clone().with_fixed_duration(None);
+        fewer.draw_no_faults();
+        fewer.faults = faults.map(|it| self.outcome.plan[it.0 as usize].clone()).collect();
+        fewer.duration = longest.min(self.outcome.run.simulated);
+        self.run(fewer)
     }
 
     /// Says which faults are enough, and which of these only shift the timing.

@@ -168,12 +168,15 @@ impl<'r> Run<'r> {
                 && (!(first.granted..=first.end).contains(&it.record)
                     || released().is_some_and(|at| at < it.record))
         };
-        let mut own = self
+        let own = self
             .facts
             .losses
             .iter()
             .filter(|it| it.owner == first.node && (asked..first.end).contains(&it.granted));
-        own.rfind(|it| it.record < second.begin.max(first.begin) && !is_release(it))
+        let lost = own.filter(|it| it.record < second.begin.max(first.begin) && !is_release(it));
+        // Once a majority of independent servers has lost the key, the others no longer matter.
+        let deciding = if self.is_majority { self.roles.servers.len() / 2 + 1 } else { usize::MAX };
+        lost.take(deciding).last()
     }
 
     /// The first holder has kept the lock until its release, but its write comes later.
