@@ -293,3 +293,21 @@ fn a_lost_reply_has_its_time_if_the_request_has_waited_on_the_server() {
         ],
     );
 }
+
+#[test]
+fn a_connection_that_broke_while_it_was_idle_is_blamed_for_the_next_request() {
+    let lock = ["'redis'", "'set-nx', ttl = '5s'"];
+    says(
+        &drawn(23_020_005, lock, 150, "", "max = 6, pairs = false"),
+        &["A broken connection interrupted the request from buyer-1 to redis.", "!timing only"],
+    );
+}
+
+#[test]
+fn a_late_reply_is_not_blamed_for_a_session_whose_heartbeats_were_answered() {
+    let lock = ["'etcd'", "'etcd-mutex'"];
+    says(
+        &drawn(23_010_010, lock, 90, ", hold = '1s..4s'", "max = 4, pairs = false"),
+        &["a pause of etcd-1 for 66 s", "!held up the reply"],
+    );
+}

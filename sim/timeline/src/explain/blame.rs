@@ -232,6 +232,9 @@ impl<'r> Run<'r> {
                 && self.has_met(fault, [it.client, it.server], self.envelope(it.sent))
         }));
         found.extend(on_way.iter().map(|fault| (fault.id, there, request())));
+        if let Some(sent) = self.envelope(it.sent).filter(|_| it.arrived.is_none()) {
+            found.extend(self.earlier_break(sent).map(|fault| (fault, there, request())));
+        }
         // The state of a server means nothing to a request while a partition keeps the two apart.
         let cuts = on_way.iter().filter(|it| it.action.kind().class() == FaultClass::CutsLinks);
         let reached = cuts.filter(|it| it.span.0 <= there.0).map(|it| it.span.1).max();
@@ -268,6 +271,22 @@ impl<'r> Run<'r> {
             !all.iter().any(|other| other.2 == it.2 && self.outlasts(other.0, it.0, it.1.0))
         });
         found
+    }
+
+    /// A client notices that an idle connection has broken only when it sends the next request on it.
+    fn earlier_break(&self, sent: &Envelope) -> Option<FaultId> {
+        let was_open = |at: SimTime| {
+            let earlier = self.history.messages().iter();
+            let mut earlier = earlier.take_while(|it| self.history.sent_at(it) < at);
+            earlier.any(|it| it.connection == sent.connection)
+        };
+        let mut faults = self.struck(Span(SimTime::ZERO, self.history.sent_at(sent)));
+        let fault = faults.find(|it| {
+            matches!(it.action, Action::DropConnection(_))
+                && self.is_between(it, sent.from, sent.to)
+                && was_open(it.span.0)
+        });
+        fault.map(|it| it.id)
     }
 
     /// Whether one fault holds a message back until after the time at which a delay would have delivered it.

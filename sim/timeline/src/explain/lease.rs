@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use fencepost_faults::{Action, FaultClass};
+use fencepost_models::lean::Order as _;
 
 use super::blame::{Link, Span, Struck};
 use super::chain::{Chain, longest};
@@ -186,7 +187,10 @@ impl<'r> Run<'r> {
                     && (begin < Some(it.sent) || it.received.is_some_and(|it| Some(it) < begin))
         };
         let mut links = self.stops(owner, lease);
-        links.extend(self.holdups(owner, lease, &|it| self.is_to_lock(it) && counts(it)));
+        links.extend(self.of_probes(loss, lease));
+        if !self.was_always_heard(loss, lease.1) {
+            links.extend(self.holdups(owner, lease, &|it| self.is_to_lock(it) && counts(it)));
+        }
         let of_work = self.holdups(owner, lease, &|it| !self.is_to_lock(it));
         if self.is_renewed(loss) {
             links.splice(..0, self.of_connection(loss, lease));
@@ -208,7 +212,6 @@ impl<'r> Run<'r> {
         } else {
             links = longest([links, of_work].concat(), lease.length());
         }
-        self.name_probes(loss, lease, &mut links);
         if clocks.iter().any(|it| it.is_certain) {
             links.retain(|it| {
                 std::cmp::max(it.lasted * 2, LATE) >= lease.length() && it.lasted >= LATE
@@ -220,21 +223,35 @@ impl<'r> Run<'r> {
     }
 
     /// Where other nodes probe the host of a holder, a fault ends its session through these probes.
-    fn name_probes(&self, loss: &Loss, lease: Span, links: &mut [Link]) {
+    fn of_probes(&self, loss: &Loss, lease: Span) -> Vec<Link> {
         let is_probe = |it: &Exchange<'_>| it.server == loss.owner;
         let probes = self.exchanges.all.iter().filter(|it| is_probe(it));
         let probers = BTreeSet::from_iter(probes.map(|it| it.client));
-        let failed =
-            Vec::from_iter(probers.into_iter().flat_map(|it| self.holdups(it, lease, &is_probe)));
-        let has_hit_probe = |link: &&mut Link| {
-            loss.end == End::SessionExpired
-                && self.fault(link.fault).fault.kind().is_of_links()
-                && failed.iter().any(|it| it.fault == link.fault)
+        let failed = probers.into_iter().flat_map(|it| self.holdups(it, lease, &is_probe));
+        let of_network = failed.filter(|it| {
+            loss.end == End::SessionExpired && self.fault(it.fault).fault.kind().is_of_links()
+        });
+        let link = |it: Link| {
+            let (noun, name) = (self.noun(it.fault), self.name(loss.owner));
+            Link { clause: format!("{noun} held up the probes of the host of {name}"), ..it }
         };
-        for link in links.iter_mut().filter(has_hit_probe) {
-            let (noun, name) = (self.noun(link.fault), self.name(loss.owner));
-            link.clause = format!("{noun} held up the probes of the host of {name}");
-        }
+        of_network.map(link).collect()
+    }
+
+    /// Whether the servers have answered the client of a session all the time. A request that was held up meanwhile
+    /// has then kept no heartbeat from them.
+    fn was_always_heard(&self, loss: &Loss, until: SimTime) -> bool {
+        let timeout = self.scenario.granted_lease().filter(|_| loss.end == End::SessionExpired);
+        let Some(timeout) = timeout else { return false };
+        let since = SimTime::after(until.elapsed().saturating_sub(2 * timeout));
+        let answered = self.exchanges.all.iter().filter(|it| {
+            it.client == loss.owner && self.is_to_lock(it) && it.reply.is_some() && !it.is_refused()
+        });
+        let mut times = Vec::from_iter(answered.filter_map(|it| Some(self.at(it.received?))));
+        times.retain(|it| (since..until).contains(it));
+        times.extend([since, until]);
+        times.order();
+        times.windows(2).all(|it| Span(it[0], it[1]).length() * 2 < timeout)
     }
 
     /// A follower passes the heartbeats of its clients on to the leader, which ends the sessions.
