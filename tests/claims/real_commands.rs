@@ -87,6 +87,7 @@ fn redis_py_sends_what_run_prints() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn redisson_sends_what_run_prints() {
     for backend in ["redis", "redis-sentinel"] {
         let printed = check(backend, r#"recipe = "redisson", watchdog_timeout = "4s""#);

@@ -40,6 +40,7 @@ fn loss(outcome: &Outcome) -> Option<Loss> {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn no_token_saves_the_stock_from_two_masters_but_the_store_does() {
     let split =
         Fault::partition([Who::Master, Who::Node("buyer-1")]).lasting(Duration::from_secs(20));
@@ -49,6 +50,7 @@ fn no_token_saves_the_stock_from_two_masters_but_the_store_does() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_master_that_dies_before_it_replicates_a_deduction_takes_one_line() {
     let dies = Fault::power_loss(Who::Master).at(When::UnreplicatedDeduction);
     let cluster = Scenario::sentinel().but(|s| {
@@ -90,6 +92,7 @@ fn an_append_only_file_keeps_the_deduction_through_a_crash() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn eviction_takes_the_stock_like_any_other_key() {
     let books = |policy: &str| {
         let changes = [("allkeys-lru", policy), ("stock = 2", "stock = 20\nbrowse = \"4s\"")];

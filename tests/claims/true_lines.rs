@@ -91,6 +91,7 @@ fn two_faults_of_one_kind_and_time_have_two_names() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_drift_that_is_long_over_only_shifts_the_timing() {
     let lock = ["'redis-cluster'", "'set-nx', ttl = '5s'"];
     says(
@@ -148,6 +149,7 @@ fn a_failed_unlock_stands_above_its_wait() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn only_a_stall_without_an_end_is_said_to_last() {
     says(
         &drawn(212_050, ["'redis'", "'set-nx-plain-del', ttl = '5s'"], 90, "", "max = 4"),
@@ -173,6 +175,7 @@ fn the_lock_of_a_session_has_nothing_to_do_with_a_disk() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn why_says_that_an_old_master_kept_granting() {
     says(
         &of_corpus("cluster-minority-min-replicas"),
@@ -279,6 +282,7 @@ fn a_failed_health_check_is_blamed_on_its_probes() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_lease_of_a_majority_ends_with_that_majority() {
     let lock = ["'redis-independent'", "'node-redlock'"];
     says(&drawn(21_034_000, lock, 150, "", "max = 6, pairs = true"), &["expired 8 s after the"]);
@@ -295,6 +299,7 @@ fn a_lost_reply_has_its_time_if_the_request_has_waited_on_the_server() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_connection_that_broke_while_it_was_idle_is_blamed_for_the_next_request() {
     let lock = ["'redis'", "'set-nx', ttl = '5s'"];
     says(

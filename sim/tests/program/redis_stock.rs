@@ -3,6 +3,7 @@
 use super::*;
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn people_find_the_flash_sale_by_their_own_words() {
     for words in ["DECR", "flash sale"] {
         let listed = line(&format!("scenarios {words}"));

@@ -60,6 +60,7 @@ fn an_old_word_is_found_in_a_sentence_and_not_in_a_name() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_scenarios_are_listed_and_explained_in_the_manuals_words() {
     prints_the_manuals_words("scenarios");
     for known in corpus::scenarios().iter().chain(corpus::hunts()) {
@@ -70,6 +71,7 @@ fn the_scenarios_are_listed_and_explained_in_the_manuals_words() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_files_of_new_have_the_manuals_words() {
     let here = folder("words-of-new");
     let locks = Recipe::list().iter().map(|it| format!("{0}.toml --lock {0}", it.as_str()));
@@ -98,6 +100,7 @@ fn check_answers_in_the_manuals_words() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_lab_has_the_manuals_words_outside_of_its_runs_steps() {
     let lab = Running::start("race");
     let page = read(lab.ask("GET /", ""));

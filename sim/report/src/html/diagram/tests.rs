@@ -43,6 +43,7 @@ fn the_sentinels_share_a_lane_and_each_command_runs_from_its_sender() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_page_shows_the_first_defence_that_works_or_says_that_none_does() {
     let defence = |page: &str| {
         Some(page.split_once("The same seed with ")?.1.split_once(" <code>")?.0.to_owned())
