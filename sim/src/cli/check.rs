@@ -398,15 +398,7 @@ fn question(lock: &Path, arguments: &Arguments) -> Result<Question, Report> {
             }
             known
         };
-    let on = name.rsplit_once('@').map(|it| it.1).or(arguments.on.as_deref());
-    let on = on.filter(|it| Question::servers(it).is_ok());
-    question.map_err(|error| match (&error, on) {
-        // Without its servers, the suggested command would check another system.
-        (NoQuestion::Lock(UnknownLock::NotModelled { .. }), Some(on)) => {
-            miette!(help = format!("add `@{on}` to that name, to keep your servers"), "{error}")
-        }
-        _ => explain(error),
-    })
+    question.map_err(explain)
 }
 
 /// Adds advice to an error.

@@ -285,6 +285,6 @@ fn the_advice_for_a_plain_client_keeps_its_servers() {
     let empty = folder("names/plain-client");
     for typed in [&["check", "lettuce@sentinel"][..], &["check", "lettuce", "--on", "sentinel"]] {
         let (_, _, error) = fencepost(&empty, typed);
-        assert!(error.contains("add `@sentinel` to that name"), "{error}");
+        assert!(error.contains("set-nx@redis-sentinel`"), "{error}");
     }
 }

@@ -214,7 +214,7 @@ impl Question {
         found.ok_or_else(|| {
             let known = Vec::from_iter(Backend::list().iter().map(Backend::as_str)).join(", ");
             let reason = format!("there are no such servers; expected one of: {known}");
-            not_modelled(name)
+            not_modelled(name, None)
                 .map_or(NoQuestion::Value { setting: name.to_owned(), reason }, NoQuestion::Lock)
         })
     }

@@ -282,3 +282,24 @@ fn a_plain_client_or_a_managed_service_is_refused_with_the_nearest_model() {
         assert!(error.contains(nearest), "{typed}: {error}");
     }
 }
+
+#[test]
+fn a_suggested_command_gets_the_users_servers_only_if_its_lock_runs_on_them() {
+    let advice = |typed| Question::typed(typed, None, &[]).err().unwrap().to_string();
+    let suggested = |typed| {
+        let advice = advice(typed);
+        let commands = advice.split('`').filter_map(|it| it.strip_prefix("fencepost check "));
+        Vec::from_iter(commands.map(str::to_owned))
+    };
+    assert_eq!(suggested("lock4j@zookeeper"), ["set-nx", "redisson", "curator@zookeeper"]);
+    assert_eq!(
+        suggested("lock4j@sentinel"),
+        ["set-nx@redis-sentinel", "redisson@redis-sentinel", "curator"]
+    );
+    assert_eq!(
+        suggested("InterProcessSemaphoreMutex@zookeeper"),
+        ["curator-semaphore@zookeeper --set maxLeases=1"]
+    );
+    assert_eq!(advice("sidekiq-unique-jobs@sentinel"), advice("sidekiq-unique-jobs"));
+    assert_eq!(advice("elasticache@redis"), advice("elasticache"));
+}

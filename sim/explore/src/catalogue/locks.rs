@@ -181,7 +181,7 @@ pub fn find(name: &str, on: Option<&Backend>) -> Result<Found, UnknownLock> {
     let found: Vec<&KnownLock> = locks.iter().filter(is_meant).collect();
     let Some(first) = found.first() else {
         // A lock comes first: `kubernetes` is a lock, and also a place where servers run.
-        return recipe(name, on).or_else(|| not_modelled(name).map(Err)).unwrap_or_else(|| {
+        return recipe(name, on).or_else(|| not_modelled(name, on).map(Err)).unwrap_or_else(|| {
             let mut all: Vec<&str> = names.into_iter().collect();
             Recipe::list().iter().for_each(|recipe| all.push(recipe.as_str()));
             let similar = near_miss(name, all).map(str::to_owned);
@@ -219,11 +219,29 @@ pub fn find(name: &str, on: Option<&Backend>) -> Result<Found, UnknownLock> {
 
 /// Returns the advice for a client, a lock or a service that people ask about, and that has no model.
 #[doc(hidden)]
-pub fn not_modelled(name: &str) -> Option<UnknownLock> {
+pub fn not_modelled(name: &str, on: Option<&Backend>) -> Option<UnknownLock> {
     let is_meant =
         |it: &&Absent| same_name(name.trim(), it.names.iter().map(String::as_str)).is_some();
     let advice = &catalogue().absent.iter().find(is_meant)?.advice;
-    Some(UnknownLock::NotModelled { name: name.to_owned(), missing: advice.clone() })
+    let missing = on.map_or_else(|| advice.clone(), |on| with_servers(advice, on));
+    Some(UnknownLock::NotModelled { name: name.to_owned(), missing })
+}
+
+/// Adds the user's servers to each suggested command whose lock runs on them. Without its
+/// servers, the command would check another system.
+fn with_servers(advice: &str, on: &Backend) -> String {
+    const COMMAND: &str = "`fencepost check ";
+    let mut parts = advice.split(COMMAND);
+    let mut text = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        let (lock, rest) = part.split_at(part.find([' ', '`']).unwrap_or(part.len()));
+        text.extend([COMMAND, lock]);
+        if find(lock, Some(on)).is_ok() {
+            text.extend(["@", on.as_str()]);
+        }
+        text.push_str(rest);
+    }
+    text
 }
 
 /// A recipe is a lock too, with fencepost's own defaults.
