@@ -51,6 +51,8 @@ pub struct Shown {
     pub blocked: Duration,
     /// Whether the run has ended because no client got the lock.
     pub stays_blocked: bool,
+    /// Whether a fault has waited for an event that never came.
+    awaits_event: bool,
     /// See [`Conduct::with_slowest_write`] and [`Conduct::races_session`].
     pub(crate) has_race: bool,
 }
@@ -70,6 +72,7 @@ impl Shown {
             hint: None,
             blocked: Duration::ZERO,
             stays_blocked: false,
+            awaits_event: false,
             has_race: false,
         }
     }
@@ -96,6 +99,7 @@ pub struct Observed {
     /// See [`Ending::blocked`] and [`Ending::stays_blocked`].
     blocked: Option<Blocked>,
     stays_blocked: bool,
+    awaits_event: bool,
     conduct: Conduct,
 }
 
@@ -402,7 +406,9 @@ impl Attempt<'_> {
     /// `None` if the attempt is over.
     fn run_with(&mut self, placed: &Placed, wait: Wait) -> Option<Conduct> {
         let (mut shown, conduct) = self.once(placed)?;
-        if shown.stays_blocked && self.seeks_stuck() {
+        // A lag ends with the master's death at a grant. It may prevent that grant, and then never ends.
+        let ending = placed.with_ending_lag().filter(|_| shown.stays_blocked && shown.awaits_event);
+        if shown.stays_blocked && self.seeks_stuck() && ending.is_none() {
             shown = self.confirm_stuck(placed, shown)?;
         } else if shown.stays_blocked {
             // The run was too short to say anything about waits.
@@ -417,6 +423,9 @@ impl Attempt<'_> {
         }
         let is_overlap = shown.shows(Goal::TwoHolders) && !shown.shows(Goal::LostData);
         self.runs.push(shown);
+        if let Some(ending) = ending {
+            self.run(&ending)?;
+        }
         if is_overlap
             && self.wanted.lost_data
             && let Some(shorter) = &conduct.with_shorter_work
@@ -505,10 +514,9 @@ impl Attempt<'_> {
         let patience = self.patience();
         let key = AttemptKey::new(placed, base, patience);
         let run = || observe(subject, &spot, placed, patience);
-        let Observed { duration, kinds, is_exact, blocked, stays_blocked, conduct } = subject
-            .memory()
-            .attempts
-            .recall(subject, &placed.experiment, key, &mut self.tally, run)?;
+        let attempts = &subject.memory().attempts;
+        let Observed { duration, kinds, is_exact, blocked, stays_blocked, awaits_event, conduct } =
+            attempts.recall(subject, &placed.experiment, key, &mut self.tally, run)?;
         // A rival that came late and got the lock at once says nothing about the time before.
         let comes = placed.experiment.workload.rivals_come;
         let has_waited = |at: Duration| {
@@ -520,6 +528,7 @@ impl Attempt<'_> {
             targets: placed.targets,
             blocked: blocked.filter(|it| has_waited(it.until)).unwrap_or_default().length,
             stays_blocked,
+            awaits_event,
             ..Shown::of(placed.experiment.clone(), duration, kinds)
         };
         if !is_exact && self.wanted.is_met_by(&shown) {
@@ -552,6 +561,7 @@ fn observe(
         is_exact: ran.is_exact,
         blocked: ending.blocked,
         stays_blocked: ending.stays_blocked,
+        awaits_event: ending.awaits_event,
         conduct: spot.conduct(placed, &ran.history, &before_faults),
     };
     Ok((observed, ran))

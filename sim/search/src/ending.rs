@@ -8,14 +8,13 @@
 use std::time::Duration;
 
 use fencepost_core::machine::NodeId;
-use fencepost_faults::Start;
 use fencepost_world::history::{Event, History, MessageId, Record};
 use fencepost_world::{MAX_RETRANSMISSION_TIMEOUT, Role};
 
 use crate::base::Base;
 use crate::clients::{Clients, State, Step};
 use crate::moments::time;
-use crate::place::Placed;
+use crate::place::{Placed, waits_for_event};
 use crate::subject::{Facts, NEVER};
 
 /// A run of busy clients goes on for this many grants without an overlap.
@@ -61,6 +60,8 @@ pub struct Ending<'e> {
     pub blocked: Option<Blocked>,
     /// Whether the run has ended because no client got the lock.
     pub stays_blocked: bool,
+    /// Whether some faults wait for an event, and none of them has begun.
+    pub awaits_event: bool,
 }
 
 impl<'e> Ending<'e> {
@@ -81,6 +82,7 @@ impl<'e> Ending<'e> {
             free_since: placed.begins,
             blocked: None,
             stays_blocked: false,
+            awaits_event: placed.experiment.faults.iter().any(waits_for_event),
         }
     }
 
@@ -152,8 +154,9 @@ impl<'e> Ending<'e> {
             }
             // The time of a fault that waits for an event is known only now.
             Event::FaultBegan(id)
-                if matches!(self.placed.experiment.faults[id.0 as usize].start, Start::When(_)) =>
+                if waits_for_event(&self.placed.experiment.faults[id.0 as usize]) =>
             {
+                self.awaits_event = false;
                 self.over = self.over.max(at + self.placed.over - self.placed.begins);
                 self.grants = 0;
                 self.clean_grants = 0;

@@ -35,6 +35,24 @@ pub struct Placed {
     pub aftermath: Duration,
 }
 
+impl Placed {
+    /// Returns the run without the faults that wait for an event, and with a lag that ends by
+    /// itself. `None` if the run has no endless lag.
+    pub fn with_ending_lag(&self) -> Option<Self> {
+        let is_endless_lag =
+            |it: &Fault| it.length.is_none() && matches!(it.action, Action::Delay { .. });
+        let lag = self.experiment.faults.iter().position(is_endless_lag)?;
+        let mut ending = self.clone();
+        ending.experiment.faults[lag].length = Some(self.over.saturating_sub(self.begins));
+        ending.experiment.faults.retain(|it| !waits_for_event(it));
+        Some(ending)
+    }
+}
+
+pub const fn waits_for_event(fault: &Fault) -> bool {
+    matches!(fault.start, Start::When(_))
+}
+
 pub const fn fault(at: Duration, length: Option<Duration>, action: Action) -> Fault {
     Fault { start: Start::At(at), length, action }
 }

@@ -326,6 +326,17 @@ fn a_failover_that_outlasts_the_usual_work_is_found_with_the_work_that_it_needs(
     assert_eq!(own[1..], [(15_000, Level::Holds), (19_000, Level::LosesData)]);
 }
 
+/// While the replicas lag for longer than `WAIT` waits, nobody gets the lock. So the master does not die at a grant.
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_failover_that_never_came_is_not_blamed_for_a_wait() {
+    for (lock, settings) in [("set-nx", ""), ("conditional-update", "stock_in=redis-and-store")] {
+        let settings = format!("work=2s lock.wait_replicas=1 {settings}");
+        let level = case_on(lock, "sentinel", &settings, "master-dies-replica-behind");
+        assert_eq!(level, Level::Holds, "{lock}");
+    }
+}
+
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_read_write_lock_is_blamed_for_half_an_order_only_if_the_user_has_two_stores() {
