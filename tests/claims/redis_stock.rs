@@ -91,6 +91,25 @@ fn an_append_only_file_keeps_the_deduction_through_a_crash() {
     assert_eq!((outcome.verdict.books.sold, outcome.verdict.books.remaining), (1, 0));
 }
 
+/// The first stock is older than the run, so no power loss takes it from the disk.
+#[test]
+fn an_early_power_loss_keeps_the_first_stock_and_can_bring_sold_items_back() {
+    let books = |keys: &str, at: &str| {
+        let fault =
+            format!(r#"{{ kind = "power-loss", node = "redis", at = "{at}", for = "1s" }}"#);
+        let text =
+            script_under(&fault).to_toml().replacen("[backend]", &format!("[backend]\n{keys}"), 1);
+        let books = outcome_of(&Scenario::from_toml("sale", &text).unwrap()).verdict.books;
+        (books.sold - books.oversold(), books.oversold() > 0)
+    };
+    for keys in ["save = '60 1'", "persistence = 'aof-always'", "persistence = 'aof-everysec'"] {
+        assert_eq!(books(keys, "100us"), (9, false), "{keys}");
+    }
+    // Without an fsync, the file loses the sales so far.
+    assert_eq!(books("persistence = 'aof-no'", "5s"), (9, true));
+    assert_eq!(books("save = ''", "100us"), (0, false));
+}
+
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn eviction_takes_the_stock_like_any_other_key() {

@@ -61,10 +61,7 @@ fn add_server(
     start: impl Fn(Boot) -> Server + 'static,
 ) -> NodeId {
     let Some(stock) = setup.redis_stock.cloned() else { return world.add_server(name, start) };
-    world.add_server(name, move |boot| {
-        let incarnation = boot.incarnation;
-        Witness::new(start(boot), stock.clone(), incarnation, is_first_master)
-    })
+    world.add_server(name, move |boot| Witness::new(&start, boot, stock.clone(), is_first_master))
 }
 
 /// Without an address, clients connect to the first node.

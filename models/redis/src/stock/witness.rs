@@ -6,7 +6,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use fencepost_core::lean::VecMap;
 use fencepost_core::machine::{
-    ConnectionId, Context, Effect, IdleTicks, Input, InputId, Machine, NodeId,
+    Boot, ConnectionId, Context, Effect, IdleTicks, Input, InputId, LOST_AND_FOUND, Machine, NodeId,
 };
 use fencepost_core::message::Message;
 use fencepost_core::note::Note;
@@ -34,9 +34,19 @@ pub struct Witness {
 }
 
 impl Witness {
-    pub fn new(server: Server, stock: RedisStock, incarnation: u32, is_first_master: bool) -> Self {
+    pub fn new(
+        start: &dyn Fn(Boot) -> Server,
+        boot: Boot,
+        stock: RedisStock,
+        is_first_master: bool,
+    ) -> Self {
         let (peers, open, before, last_set, noted) = Default::default();
-        let (opens, has_restarted) = (is_first_master && incarnation == 0, incarnation > 0);
+        let (has_restarted, has_new_disk) =
+            (boot.incarnation > 0, boot.files.contains_key(LOST_AND_FOUND));
+        let server = start(boot);
+        // The first stock was on disk long before the sale, although the model writes it only when the run begins.
+        let has_it_on_disk = !has_new_disk && server.misses_its_file();
+        let opens = is_first_master && (!has_restarted || has_it_on_disk);
         Self { server, stock, opens, peers, open, before, last_set, noted, has_restarted }
     }
 
@@ -44,7 +54,7 @@ impl Witness {
         match input {
             Input::Started if self.opens => {
                 let RedisStock { key, initial, is_filter } = &self.stock;
-                if !is_filter {
+                if !is_filter && !self.has_restarted {
                     context.note(Note::StockInitial { stock: *initial });
                 }
                 let value = Bytes::from(initial.to_string());

@@ -4,7 +4,7 @@ use bytes::Bytes;
 
 use super::Server;
 use crate::model::keyspace::{Database, Value};
-use crate::model::persistence::Writer;
+use crate::model::persistence::{SavePoints, Writer};
 use crate::time::Wall;
 
 impl Server {
@@ -15,6 +15,15 @@ impl Server {
         self.engine.end_unit();
         self.sessions.pass_on(&mut self.engine);
         self.sessions.save_if_configured(Writer::Child, &mut self.engine);
+    }
+
+    /// Whether a master that has just started keeps its data in a file, and has not found that file.
+    pub(crate) fn misses_its_file(&self) -> bool {
+        let has_points =
+            self.sessions.snapshots.as_ref().is_some_and(|it| it.points != SavePoints::NONE);
+        (self.aof.is_some() || has_points)
+            && self.found.is_none()
+            && !self.engine.data.standing.is_replica
     }
 
     /// Returns the value of a key, and whether the server is a master. `None` while the server loads its data.
