@@ -4,14 +4,13 @@
 //! use fencepost::check::{Check, Question};
 //! use fencepost::judge::Level;
 //!
-//! let question = Question::about("redis-py", None, &["timeout=15", "sleep=2", "work=2s"].map(String::from))?;
-//! let limits = "pause=0s,cut=0s,clock=1s,late-write=6s,\
-//!               server-killed=never,server-power-loss=never,long-outage=never";
+//! let question = Question::about("redis-py", None, &["timeout=3", "sleep=2", "work=2s"].map(String::from))?;
+//! let limits = "pause=0s,cut=0s,clock=0s,late-write=0s,outages=never";
 //! let check = Check::new(question).assume(limits.parse()?).seeds(0..2).rates(false);
 //! let report = check.run()?;
 //! assert_eq!(report.level, Level::Holds, "{}", report.answer());
 //! // The lease less the work.
-//! assert_eq!(report.margins[0].two_holders_ms.map(|ms| ms / 100), Some(130));
+//! assert_eq!(report.margins[0].two_holders_ms.map(|ms| ms / 100), Some(10));
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!

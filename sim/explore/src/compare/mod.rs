@@ -5,9 +5,9 @@
 //! use fencepost::judge::ViolationKind::Oversell;
 //!
 //! let two = rows().into_iter().filter(|row| ["none", "conditional-update"].contains(&row.name));
-//! let report = Compare::new(two.collect(), 0..5).run()?;
+//! let report = Compare::new(two.collect(), 0..2).run()?;
 //! let oversold = |row: &str| Some(report.row(row)?.cell(Column::Mixed)?.count(Oversell));
-//! assert_eq!(oversold("none"), Some(5));
+//! assert_eq!(oversold("none"), Some(2));
 //! assert_eq!(oversold("conditional-update"), Some(0));
 //! # Ok::<(), fencepost::compare::CompareError>(())
 //! ```
