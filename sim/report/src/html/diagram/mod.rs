@@ -70,14 +70,7 @@ struct Step {
 impl Diagram {
     /// Has the steps that `fencepost run` prints.
     pub fn of(scenario: &Scenario, outcome: &Outcome) -> Self {
-        Self::of_explanation(scenario, outcome, &Explanation::of(scenario, outcome))
-    }
-
-    pub fn of_explanation(
-        scenario: &Scenario,
-        outcome: &Outcome,
-        explanation: &Explanation,
-    ) -> Self {
+        let explanation = Explanation::of(scenario, outcome);
         let (told, left_out) = most_needed(explanation.told());
         let roles = Roles::of(&outcome.run.history);
         let of_chart = lanes::lanes(&outcome.run.history, &roles);
