@@ -58,6 +58,10 @@ def library_story(
             time.sleep(0.2)
             begun = now()
             yield "take", one.ask(lease.take)
+            # A RedLock client returns with a majority, which may lack the recorded server.
+            deadline = now() + LATE_S
+            while not asked(near.between(begun, now())) and now() < deadline:
+                time.sleep(0.001)
             taken = now()
             other.tell(lease.take)
             time.sleep(model.HELD_MS / 1000)
