@@ -393,7 +393,8 @@ fn a_load_that_is_refused_or_cut_off_is_not_judged() {
     let answers = "python3 -S -c \"import os, socket\ndoor = socket.create_server(('127.0.0.1', int(os.environ['PORT'])))\n\
         while True:\n with door.accept()[0] as guest: guest.recv(99); print('fencepost: acquired\\nfencepost: released'); \
         guest.sendall(b'HTTP/1.0 %d -\\r\\n\\r\\n' % ($STATUS))\"";
-    let asks = "for url in $FENCEPOST_URLS; do curl -s $url; done";
+    let asks = "for url in $FENCEPOST_URLS; do \
+        python3 -S -c \"import sys, urllib.request; urllib.request.urlopen(sys.argv[1])\" $url || true; done";
     for (status, options, cause) in [
         ("403", format!("--load '{asks}'"), "All requests of the load were answered with 403."),
         (

@@ -225,7 +225,7 @@ fn what_cannot_be_tried_is_refused_with_a_reason() {
         (&["--faults", "failover", "--", "true"][..], "`redis` has no failover"),
         (&["--faults", "slow-disk", "--", "true"], "accepted are pause, crash"),
         (
-            &["--on", "sentinel", "--with", "redis-server", "--", "true"],
+            &["--on", "sentinel", "--with", "./redis-server", "--", "true"],
             "take the place of `redis`",
         ),
         (&["--limit", "0s", "--", "true"], "1s or more"),
