@@ -379,16 +379,21 @@ fn question(lock: &Path, arguments: &Arguments) -> Result<Question, Report> {
     }
     let known = Question::typed(&name, arguments.on.as_deref(), &arguments.set);
     let is_known = || !matches!(known, Err(NoQuestion::Lock(UnknownLock::Name { .. })));
-    let is_file =
-        lock.is_file() || name.ends_with(".toml") || (name.contains(['/', '\\']) && !is_known());
+    let is_file = lock.is_file() || name.ends_with(".toml");
     let question =
-        if is_file {
+        if is_file || (name.contains(['/', '\\']) && !is_known()) {
+            // Packages of npm and Go have a slash in their names too.
+            let (name, text) = source::text(lock).map_err(|error| match is_file {
+                true => error,
+                false => error.wrap_err(format!(
+                    "fencepost knows no lock `{name}` (`fencepost check` lists all names)"
+                )),
+            })?;
             if let Some(on) = &arguments.on {
                 let on = Question::servers(on).map_err(explain)?.as_str();
                 let help = format!("use `--set 'backend={{kind=\"{on}\"}}'`");
                 return Err(miette!(help = help, "`--on` does not apply to a scenario file"));
             }
-            let (name, text) = source::text(lock)?;
             Question::of_file(&name, &text, &arguments.set)
         } else {
             if let Some(on) = arguments.on.as_ref().filter(|_| {

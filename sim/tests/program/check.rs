@@ -130,6 +130,8 @@ fn options_that_would_do_nothing_are_refused() {
         ("check --all --format html", "Markdown or JSON"),
         ("check redisson curator --run pause", "takes one lock"),
         ("check redisson@sentinel --on cluster", "no effect"),
+        ("check @upstash/lock --on redis", "knows no lock `@upstash/lock`"),
+        ("check go-redis/redis@redis", "knows no lock `go-redis/redis@redis`"),
         ("check redis-py --set timeout=10 work=2s", "its own --set"),
         ("check postgres", "django-pglock"),
         ("check @valkey", "redisson"),
