@@ -128,6 +128,8 @@ WIDE = [
     # The work is longer than a job's wait, so the job has to write between the rival's read and its token.
     # The rival's second try comes only after that wait, so the restart has to come earlier.
     Outage(form="worker", work=3000, retry=2000, gate="restart", fence="store", flaw="token-after-read"),
+    # The job has to write between the rival's read and its token after a restart of all servers too.
+    Outage(form="worker", lock="redlock", loser="refused", work=7000, retry=500, gate="restart", fence="store", flaw="token-after-read"),
     # The load has too few requests for one item to confirm the failure in one run.
     Outage(items="many", lock="redlock", loser="refused", work=7000, gate="partition", fence="deadline", flaw="majority-of-answers"),
 ]

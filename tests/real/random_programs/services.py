@@ -89,6 +89,8 @@ WIDE = [
     Service(feature="claimed-key"),
     # The rare endpoint differs only after an error.
     Service(lock="watchdog", feature="bundle", flaw="rare-no-finally"),
+    # The rare endpoint sends the usual requests in another order, and random delays miss its few orders.
+    Service(form="tasks", items="few", lock="watchdog", loser="refused", store="postgres", work=60, feature="bundle", flaw="rare-early-release"),
     # The load itself sends some orders twice. Their refusals show no stuck lock.
     Service(form="tasks", items="few", lock="watchdog", loser="waits", work=0, feature="recorded-key"),
     Service(form="tasks", items="few", lock="watchdog", loser="refused", work=0, feature="recorded-key", customers=2),

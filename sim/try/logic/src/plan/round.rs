@@ -80,7 +80,7 @@ pub struct Round {
     /// Whether the job of a service gets its fault without a rival.
     #[serde(default, skip_serializing_if = "is_default")]
     pub is_alone: bool,
-    /// The place of such a job's endpoint among those of its kind. `None` for any.
+    /// The place of the job's endpoint among those of its kind. `None` for any.
     #[serde(default, skip_serializing_if = "is_default")]
     pub endpoint: Option<usize>,
     /// Whether a reset leaves the job its other connections to that server.

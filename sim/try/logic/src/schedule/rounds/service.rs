@@ -139,10 +139,10 @@ impl<'t> Turn<'t> {
         if items.is_empty() {
             return None;
         }
+        let is_at_endpoint = |it: &Expected| {
+            round.endpoint.is_none_or(|place| kind.endpoints.get(place) == Some(&it.endpoint))
+        };
         if round.is_alone {
-            let is_at_endpoint = |it: &Expected| {
-                round.endpoint.is_none_or(|place| kind.endpoints.get(place) == Some(&it.endpoint))
-            };
             let (slot, request) = all
                 .iter()
                 .filter(|(_, it)| is_at_endpoint(it))
@@ -157,7 +157,8 @@ impl<'t> Turn<'t> {
                 && !request.names.is_empty()
         };
         let may_work = |it: &Expected| it.kind == Some(round.kind) || came_too_late(it);
-        let is_victim = |it: &Expected| items.contains(&&it.item) && may_work(it);
+        let is_victim =
+            |it: &Expected| items.contains(&&it.item) && may_work(it) && is_at_endpoint(it);
         let is_rival = |victim: &Expected, rival: &Expected| {
             if round.is_for_shared_piece() {
                 return came_too_late(rival) && !victim.reads.is_disjoint(&rival.names);

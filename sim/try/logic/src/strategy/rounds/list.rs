@@ -305,7 +305,10 @@ impl<'l> List<'l> {
         let with_others = (1..self.kind.rivals.len())
             .flat_map(|rival| decisive.iter().map(move |it| Round { rival, ..it.clone() }));
         let abreast = self.abreast(row, size);
-        let mut all = [decisive.clone(), abreast.clone(), with_others.collect(), others].concat();
+        let of_endpoints = self.at_each_endpoint(&decisive);
+        let mut all =
+            [decisive.clone(), abreast.clone(), with_others.collect(), others, of_endpoints]
+                .concat();
         if size > EVERYDAY {
             all.extend(decisive.iter().map(|it| Round { order: Order::RivalReads, ..it.clone() }));
         }
@@ -406,7 +409,8 @@ impl<'l> List<'l> {
             Phase::Coming,
             self.steps(|it| self.is_lasting(it) && !it.is_of_shop),
         );
-        let of_endpoints = self.at_each_endpoint(&requests);
+        let of_endpoints =
+            self.at_each_endpoint(&Vec::from_iter(requests.iter().filter_map(Round::alone)));
         // The lock of a session ends with its connection, while a slow holder still writes to
         // another server.
         let then = Sum { clock: Duration::ZERO, cut: Duration::ZERO, ..self.wanted.sum };
@@ -424,15 +428,10 @@ impl<'l> List<'l> {
         .concat()
     }
 
-    /// Endpoints that send the same requests can still handle an error differently.
+    /// Endpoints that send the same requests can still send them in another order, or handle an error differently.
     fn at_each_endpoint(&self, rounds: &[Round]) -> Vec<Round> {
         let count = self.kind.endpoints.len();
-        let at = |place| {
-            rounds
-                .iter()
-                .filter_map(Round::alone)
-                .map(move |it| Round { endpoint: Some(place), ..it })
-        };
+        let at = |place| rounds.iter().map(move |it| Round { endpoint: Some(place), ..it.clone() });
         (0..count).filter(|_| count > 1).flat_map(at).collect()
     }
 

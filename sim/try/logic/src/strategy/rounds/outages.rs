@@ -83,7 +83,8 @@ impl List<'_> {
             }
             _ => {}
         }
-        if is_short && !has_votes {
+        // Independent servers that all restart lose the lock as one server does.
+        if is_short && (!has_votes || row.target == Target::AllServers) {
             all.extend(meetings(Prelude::None));
             all.extend(self.early(&middle));
         } else if row.act == Act::CutWithClient {

@@ -202,6 +202,29 @@ fn an_outage_first_meets_a_write_while_the_servers_disagree() {
 }
 
 #[test]
+fn a_restart_of_all_independent_servers_meets_the_work_as_that_of_one_server_does() {
+    let meetings = |row, need| {
+        let all = rounds_of(row, need).into_iter();
+        Vec::from_iter(all.map(|it| (it.step, it.size, it.order, it.rival_step, it.prelude)))
+    };
+    let of_all = Row { target: Target::AllServers, ..KILLED };
+    assert_eq!(meetings(of_all, Need::IndependentServers), meetings(KILLED, Need::Lease));
+}
+
+#[test]
+fn each_of_several_endpoints_gets_a_pause_before_its_write() {
+    let workload = with(workload(), |it| it.kinds[0].endpoints = names("buy bundle"));
+    let wanted = Wanted { rows: vec![(PAUSE, Some(EVERYDAY))], ..Wanted::default() };
+    let all = wanted.rounds(&workload, &settings().servers);
+    let of_endpoints =
+        all.iter().filter_map(|it| Some((it.endpoint?, &*it.step.request, it.is_alone)));
+    assert_eq!(
+        Vec::from_iter(of_endpoints),
+        [(0, "UPDATE item", false), (1, "UPDATE item", false)]
+    );
+}
+
+#[test]
 fn a_copy_comes_back_from_a_cut_early_and_late() {
     for all in [CUT, CUT_OFF].map(|it| rounds_of(it, Need::Quorum)) {
         for order in [Order::RivalReads, Order::RivalGoesOn] {
