@@ -239,6 +239,24 @@ fn an_update_of_another_column_is_not_lost() {
 }
 
 #[test]
+fn a_flag_that_verify_does_not_read_counts_in_a_transaction_with_the_verified_write() {
+    let lost = |read: &str, begin: &str, commit: &str| {
+        let start = |copy| format!("{copy} {begin} / {copy} SELECT state FROM coupon -> {read}");
+        let end = |copy| {
+            format!(
+                "{copy} UPDATE coupon SET state = 'used' / {copy} INSERT INTO sale VALUES (1)
+                {copy} {commit}"
+            )
+        };
+        let log = shop(&[start(1), start(2), end(2), end(1)].join("\n"));
+        lost_updates(&with(log, |it| it.host.verify_words = ["sale".to_owned()].into())).len()
+    };
+    assert_eq!(lost("new", "BEGIN", "COMMIT"), 1);
+    assert_eq!(lost("used", "BEGIN", "COMMIT"), 0);
+    assert_eq!(lost("new", "SELECT 1", "SELECT 1"), 0);
+}
+
+#[test]
 fn an_early_read_is_not_blamed_if_the_missed_write_came_after_the_grant() {
     let text = "1 LOCK 7 / 1 READ 200 / 2 READ 200 / wait / 2 LOCK 7 / 1 WRITE 199 / 2 WRITE 199";
     assert_eq!(collision(&shop(text)).mistake, Some(Mistake::LockLost));

@@ -189,6 +189,17 @@ impl Pair<'_> {
         self.second.change().is_some()
     }
 
+    /// Whether the second write changes a value that its job has read, such as `used` from false to
+    /// true, in one transaction with a write that `--verify` reads.
+    fn guards_verified_write(&self, commits: &[Committed<'_>], log: &Log) -> bool {
+        let Update { read, access, commit, .. } = self.second;
+        let is_changed = |(column, written): &(String, Option<String>)| {
+            value(read, column).zip(written.as_ref()).is_some_and(|(old, new)| old != new)
+        };
+        access.columns.iter().any(is_changed)
+            && commits.iter().any(|it| std::ptr::eq(it.commit, commit) && log.is_verified(it.write))
+    }
+
     /// Whether the two jobs have shared the last item. No later job writes that row, and one that
     /// has got another value from the same statement has written nothing.
     fn has_taken_last_item(&self, updates: &[Update<'_>], log: &Log) -> bool {
@@ -212,12 +223,12 @@ impl Pair<'_> {
 /// Returns the pairs in which a write provably rests on the stale read, in the order of their ends.
 /// Two writes of `n = n - 1` are none, unless that read has let both jobs take the last item.
 pub fn lost_updates(log: &Log) -> Vec<Pair<'_>> {
-    let updates = all_updates(log);
+    let (updates, commits) = (all_updates(log), commits(log));
     let mut all = pairs(log);
     all.retain(|it| it.first.may_change_same_data(&it.second));
     all.retain(|it| match it.is_aside {
         // Each job fills a cache with the same value.
-        true => it.writes_result_of_read(),
+        true => it.writes_result_of_read() || it.guards_verified_write(&commits, log),
         false => it.is_decided_by_client() || it.has_taken_last_item(&updates, log),
     });
     // An order can insert a row beside its update. The update shows the numbers.
