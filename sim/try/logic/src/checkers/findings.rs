@@ -23,6 +23,9 @@ pub struct Findings {
     pub misuses: Vec<String>,
     /// It is also among the doubts or the warnings.
     pub rollback: Option<AfterRollback>,
+    /// Whether the user has stopped the search for the harmful fault of this run.
+    /// That may then be any of its faults, and not only the last one.
+    pub is_fault_unknown: bool,
 }
 
 impl Findings {

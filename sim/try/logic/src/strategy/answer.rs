@@ -123,6 +123,12 @@ fn cause(Judged { log, findings }: &Judged, settings: &Settings) -> Option<Strin
             result(&Vec::from_iter(failures.map(|it| it.kind)))
         ));
     }
+    if findings.is_fault_unknown {
+        let result = result(&Vec::from_iter(failures.map(|it| it.kind)));
+        return Some(format!(
+            "A run with several faults {result}. The search was stopped before it found the harmful one."
+        ));
+    }
     if let Some(played) = log.rounds.played.iter().rfind(|it| it.first_fault_at() <= worst.at) {
         let result = result(&Vec::from_iter(failures.map(|it| it.kind)));
         let rounds = log.rounds.played.len();

@@ -50,9 +50,11 @@ pub fn collision(
     // Rounds need no replay: `rounds::confirm` has already ended the run at the harmful round.
     // Late messages have shrunk to the harmful ones.
     let is_at_harm = !log.rounds.played.is_empty() || log.plan.late().is_some();
+    let harmful = log.rounds.played.last().filter(|_| !findings.is_fault_unknown);
+    let last_requests = || Collision::of_last_requests(end_of_harm(harmful, log), settings, log);
     if is_at_harm || !may_replay || rollback.is_some() {
-        return without_replay(&suspects, rollback.as_ref(), settings, log)
-            .or_else(|| Collision::of_last_requests(end_of_harm(log), settings, log));
+        return without_replay(&suspects, rollback.as_ref(), harmful, settings, log)
+            .or_else(last_requests);
     }
     if let Some(pair) = only_suspect(&suspects, log) {
         return Some(Collision::of_pair(pair, settings, log));
@@ -61,12 +63,12 @@ pub fn collision(
         runner.announce("`--verify` has failed; looking for the two jobs");
         by_replays(runner, &suspects, log)
     });
-    replayed.flatten().or_else(|| Collision::of_last_requests(end_of_harm(log), settings, log))
+    replayed.flatten().or_else(last_requests)
 }
 
-/// Returns the end of the job that the last round has hit, or else that of the run.
-fn end_of_harm(log: &Log) -> SimTime {
-    let Some(played) = log.rounds.played.last() else { return log.run.history.end() };
+/// Returns the end of the job that the harmful round has hit, or else that of the run.
+fn end_of_harm(harmful: Option<&Played>, log: &Log) -> SimTime {
+    let Some(played) = harmful else { return log.run.history.end() };
     let job = played.job.map(|it| log.rounds.jobs.all[it].last);
     job.unwrap_or(played.ended).max(played.began + played.size)
 }
@@ -92,7 +94,7 @@ fn by_replays(runner: &dyn Runner, suspects: &[Pair<'_>], log: &Log) -> Option<C
     if let Some(pair) = replays.first_harmful_pair(suspects, &commit_times) {
         return Some(Collision::of_pair(pair, settings, log));
     }
-    if let Some(uneven) = without_replay(&[], None, settings, log) {
+    if let Some(uneven) = without_replay(&[], None, None, settings, log) {
         return Some(uneven);
     }
     if log.plan.rounds().is_some() {
@@ -129,14 +131,14 @@ fn only_suspect<'l>(suspects: &[Pair<'l>], log: &Log) -> Option<Pair<'l>> {
 }
 
 /// Returns a cause that the log proves by itself.
-/// The run without its last round has passed, so the cause lies in that round or after it.
+/// The run without the round `played` has passed, so the cause lies in that round or after it.
 fn without_replay(
     suspects: &[Pair<'_>],
     rollback: Option<&Rollback<'_>>,
+    played: Option<&Played>,
     settings: &Settings,
     log: &Log,
 ) -> Option<Collision> {
-    let played = log.rounds.played.last();
     let from = played.map_or(SimTime::ZERO, Played::first_fault_at);
     let lost_update = |is_aside: bool| {
         let pair = suspects.iter().find(|it| from <= it.ends() && it.is_aside == is_aside)?;

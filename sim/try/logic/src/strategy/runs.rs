@@ -237,7 +237,10 @@ impl Runs<'_> {
             |run: &Judged| run.log.made.last().is_some_and(|it| it.aftermath.has_overlap);
         while has_lost(&run) && fails > passes + 1 && !ends_in_overlap(&run) {
             let middle = usize::midpoint(passes, fails);
-            let Some(shorter) = self.run(attempts, Some(middle), setup)? else { break };
+            let Some(shorter) = self.run(attempts, Some(middle), setup)? else {
+                run.findings.is_fault_unknown = true;
+                break;
+            };
             if has_lost(&shorter) {
                 run = shorter;
                 fails = middle;

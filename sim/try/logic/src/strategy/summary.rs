@@ -196,11 +196,15 @@ pub fn extent(search: &Search<'_>) -> String {
 
 /// Returns a fault and its result, as the two halves of a sentence.
 fn halves(case: &CaseResults, fault: &FaultResult) -> (String, &'static str) {
+    let result = result(&Vec::from_iter(fault.kinds.iter().copied()));
+    if fault.run.as_ref().is_some_and(|it| it.findings.is_fault_unknown) {
+        return ("a run with several faults".to_owned(), result);
+    }
     let row = if case.name == ALL_LIMITS.name { &ALL_LIMITS } else { &fault.attempt.row };
     let size = if table::has_margin(row) {
         format!(" {}", about(millis(fault.size)))
     } else {
         String::new()
     };
-    (format!("{}{size}", row.in_words), result(&Vec::from_iter(fault.kinds.iter().copied())))
+    (format!("{}{size}", row.in_words), result)
 }

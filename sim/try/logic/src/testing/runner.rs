@@ -20,6 +20,8 @@ pub struct Scripted {
     pub told: RefCell<Vec<String>>,
     /// The order in which it does shared tasks. Without one, it does them in turn.
     pub order: Option<Vec<usize>>,
+    /// The user stops the search during the run that follows so many.
+    pub stops_after: usize,
     script: Script,
 }
 
@@ -30,6 +32,7 @@ impl Scripted {
             plans: RefCell::default(),
             told: RefCell::default(),
             order: None,
+            stops_after: MOST_RUNS,
             script: Box::new(script),
         }
     }
@@ -47,7 +50,7 @@ impl Runner for Scripted {
     }
 
     fn is_stopped(&self) -> bool {
-        false
+        self.plans.borrow().len() > self.stops_after
     }
 
     fn tell(&self, status: &str) {

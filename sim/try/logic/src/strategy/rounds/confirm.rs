@@ -148,6 +148,10 @@ impl Reruns<'_> {
                     run = shorter;
                     fails = middle;
                 }
+                None if self.runner.is_stopped() => {
+                    run.findings.is_fault_unknown = true;
+                    break;
+                }
                 None => passes = middle,
             }
         }
@@ -213,4 +217,30 @@ fn suspects(Judged { log, findings }: &Judged, settings: &Settings) -> Vec<usize
     all.dedup();
     all.truncate(MOST_SUSPECTS);
     all
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use fencepost_search::table::PAUSE;
+
+    use super::super::laws::{LEASED, plain, play, settings};
+    use super::{Confirmed, Judged, confirm};
+    use crate::checkers::check;
+    use crate::log::Verification;
+    use crate::strategy::Answer;
+    use crate::testing::{Scripted, with};
+
+    #[test]
+    fn a_stopped_search_does_not_blame_the_last_round() {
+        let (mut log, _) = play(plain(LEASED), &[PAUSE], |it| it.repeats_requests = false);
+        log.verification = Some(Verification::new(false, String::new(), Vec::new()));
+        let failed = Judged { findings: check(&settings(), &log), log };
+        let runner = with(Scripted::new(|_, _| crate::testing::log("")), |it| it.stops_after = 0);
+        let confirmed = confirm(&runner, &failed, failed.log.plan.rounds().unwrap());
+        let Ok(Confirmed::Failure(run)) = confirmed else { panic!("the failure is lost") };
+        let causes = Answer::of(Arc::from(run), &settings()).causes;
+        assert!(causes[0].starts_with("A run with several faults loses data."), "{causes:?}");
+    }
 }

@@ -14,19 +14,19 @@ use crate::settings::Settings;
 use crate::testing::{self, Served, Service, plan};
 
 const KEY: &str = "SET request:# 1 NX EX 86400";
-const LEASED: &[&str] = &[KEY, "SET lock 1 NX EX 20", "GET stock", "SET stock 9", "DEL lock"];
+pub const LEASED: &[&str] = &[KEY, "SET lock 1 NX EX 20", "GET stock", "SET stock 9", "DEL lock"];
 const ENDLESS: &[&str] = &[KEY, "SET lock 1 NX", "GET stock", "SET stock 9", "DEL lock"];
 
 /// The same jobs without an idempotency key.
-fn plain(job: &'static [&'static str]) -> Service {
+pub fn plain(job: &'static [&'static str]) -> Service {
     Service { job: &job[1..], orders: 40 }
 }
 
-fn settings() -> Settings {
+pub fn settings() -> Settings {
     Settings { has_load: true, has_verify: true, ..testing::settings() }
 }
 
-fn play(service: Service, faults: &[Row], change: fn(&mut Rounds)) -> (Log, Served) {
+pub fn play(service: Service, faults: &[Row], change: fn(&mut Rounds)) -> (Log, Served) {
     let settings = settings();
     let mut rounds = Rounds {
         longest_stop: EVERYDAY,

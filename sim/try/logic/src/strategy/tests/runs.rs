@@ -131,6 +131,21 @@ fn a_failure_that_the_stops_of_the_rivals_cause_by_themselves_does_not_count() {
 }
 
 #[test]
+fn the_fault_of_a_failed_verify_is_unknown_if_the_user_stops_its_bisection() {
+    for (stops_after, is_unknown) in [(1, true), (9, false)] {
+        let mut runner = Scripted::new(|_, plan| {
+            let count = plan.series().unwrap().most.unwrap_or(4);
+            let verification = Some(Verification::new(count < 2, String::new(), Vec::new()));
+            Log { verification, ..log_of(PASSES, plan, count) }
+        });
+        runner.stops_after = stops_after;
+        let case = make(&runner, baseline(), pauses(4));
+        let run = case.results.last().unwrap().run.as_ref().unwrap();
+        assert_eq!(run.findings.is_fault_unknown, is_unknown);
+    }
+}
+
+#[test]
 fn rivals_with_sessions_are_never_stopped_and_a_copy_at_the_leader_gets_other_servers() {
     let runner = Scripted::new(|_, plan| log_of(PASSES, plan, 0));
     let zookeeper = with(baseline(), |it| {
