@@ -91,6 +91,8 @@ WIDE = [
     Service(lock="watchdog", feature="bundle", flaw="rare-no-finally"),
     # The rare endpoint sends the usual requests in another order, and random delays miss its few orders.
     Service(form="tasks", items="few", lock="watchdog", loser="refused", store="postgres", work=60, feature="bundle", flaw="rare-early-release"),
+    # Another task has to overtake a late reply, so its own messages have to be on time.
+    Service(form="tasks", items="few", lock="watchdog", loser="refused", work=0, feature="bundle", customers=2, flaw="rare-shared-variable"),
     # The load itself sends some orders twice. Their refusals show no stuck lock.
     Service(form="tasks", items="few", lock="watchdog", loser="waits", work=0, feature="recorded-key"),
     Service(form="tasks", items="few", lock="watchdog", loser="refused", work=0, feature="recorded-key", customers=2),

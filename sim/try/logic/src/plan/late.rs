@@ -33,6 +33,9 @@ pub struct Draw {
     pub stream: u64,
     /// The run may end once the copies have sent each of these sequences so often.
     pub enough: Option<VecMap<u64, u64>>,
+    /// Whether a copy has only one late message at a time, so that its other threads overtake it.
+    /// Their requests would be late too, since they make a rare sequence with the late one.
+    pub is_one_at_a_time: bool,
 }
 
 /// Returns a hash of the shapes of requests that follow each other.

@@ -37,6 +37,8 @@ struct Sender {
     /// The pairs since it last repeated one, and their delays. That stands for one turn of its loop.
     turn: BTreeSet<u64>,
     delays: Duration,
+    /// When all its late messages have arrived.
+    over: SimTime,
 }
 
 pub struct LateMessages<'p> {
@@ -89,7 +91,9 @@ impl<'p> LateMessages<'p> {
             let (from, to) = if late.is_answer { (server, copy) } else { (copy, server) };
             let hold = Action::HoldMessage { from, to, message: None };
             commands.begin(fault(Duration::ZERO, Some(late.by), hold));
-            self.over = self.over.max(view.now + late.by);
+            let sender = &mut self.senders[unsent.copy];
+            sender.over = sender.over.max(view.now + late.by);
+            self.over = self.over.max(sender.over);
             self.made.push(late);
         }
         if self.missing.take_if(|it| it.is_empty()).is_some() {
@@ -141,6 +145,9 @@ impl<'p> LateMessages<'p> {
     fn drawn(&mut self, sent: LateMessage, unsent: &Unsent) -> Option<LateMessage> {
         let random = self.random.as_mut()?;
         let sender = &mut self.senders[unsent.copy];
+        if self.plan.draw.as_ref()?.is_one_at_a_time && unsent.since < sender.over {
+            return None;
+        }
         let size = self.sizes.entry(sender.last[2]).or_insert_with(|| random.below(PARTS));
         let chances = sender.chances.entry(sequence_of(&sender.last)).or_default();
         // A rare sequence may not come again, so its first delay is a long one.

@@ -105,12 +105,13 @@ impl LateResults {
     ) -> Result<(), RunError> {
         let mut enough = Some(enough_of(calm)).filter(|it| !it.is_empty());
         for number in 1.. {
+            let is_one_at_a_time = number > runs;
             let runs = if self.has_threads { THREADS_FACTOR * runs } else { runs };
             if self.failure.is_some() || number > runs {
                 break;
             }
             runner.tell(&format!("run {number} of {runs} with late messages"));
-            let draw = Some(Draw { stream: self.runs, enough: enough.clone() });
+            let draw = Some(Draw { stream: self.runs, enough: enough.clone(), is_one_at_a_time });
             let late = Late { list: Vec::new(), draw, ..*bounds };
             let plan = calm.plan.with(Faults::LateMessages(late));
             let mut run = run_unless_stopped(runner, &plan)?;

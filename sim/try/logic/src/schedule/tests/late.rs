@@ -9,7 +9,10 @@ const RARE: [&str; 4] = ["SET lock 1 NX", "GET stock", "DEL lock", "DECR stock"]
 
 /// One copy does 100 jobs, one each second. Job 80 is the rare one.
 fn late_messages(list: &[LateMessage], stream: Option<u64>) -> Vec<LateMessage> {
-    let draw = stream.map(|stream| Draw { stream, enough: None });
+    with_draw(list, stream.map(|stream| Draw { stream, ..Draw::default() }))
+}
+
+fn with_draw(list: &[LateMessage], draw: Option<Draw>) -> Vec<LateMessage> {
     let late = Late { list: list.to_vec(), longest: ms(1_000), in_all: ms(3_000), draw };
     let mut stage = Stage::of(settings(), plan(Faults::LateMessages(late)));
     for (id, text) in (1..).zip((0..100).flat_map(|job| if job == 80 { RARE } else { USUAL })) {
@@ -35,6 +38,15 @@ fn a_rare_sequence_is_late_far_more_often_than_a_common_one_and_no_job_passes_th
         hits.iter_mut().zip(delays).for_each(|(hits, it)| *hits += u32::from(!it.is_zero()));
     }
     assert!(hits[80] == 20 && hits[60..80].iter().all(|it| *it <= 5), "{hits:?}");
+}
+
+#[test]
+fn a_run_for_threads_lets_the_next_requests_of_a_copy_overtake_its_late_one() {
+    for is_one_at_a_time in [false, true] {
+        let made = with_draw(&[], Some(Draw { is_one_at_a_time, ..Draw::default() }));
+        let overlaps = made.windows(2).any(|it| it[1].at < it[0].at + it[0].by);
+        assert!(made.len() > 4 && overlaps != is_one_at_a_time);
+    }
 }
 
 #[test]
