@@ -42,21 +42,33 @@ pub struct Window {
 }
 
 impl Browser {
-    /// Starts chromedriver on a port of its own choice, and a browser with it.
+    /// Starts chromedriver on a port of its own choice, and returns its address.
+    ///
+    /// It picks a port that is free in IPv6, and exits if that port is in use in IPv4. The next start picks another one.
+    fn start_driver() -> (Self, String) {
+        for _ in 0..10 {
+            let driver = Command::new("chromedriver")
+                .arg("--port=0")
+                .stdout(Stdio::piped())
+                .spawn()
+                .expect("chromedriver: apt-get install chromium chromium-driver");
+            // From here on, the driver ends with this value, also if the browser does not start.
+            let mut browser = Self { driver, session: String::new() };
+            let said = BufReader::new(browser.driver.stdout.take().expect("a pipe"));
+            let port = said.lines().map_while(Result::ok).find_map(|line| {
+                let port = line.split("started successfully on port ").nth(1)?;
+                port.trim_end_matches('.').parse::<u16>().ok()
+            });
+            if let Some(port) = port {
+                return (browser, format!("http://127.0.0.1:{port}"));
+            }
+        }
+        panic!("chromedriver exited ten times without listening on a port");
+    }
+
+    /// Starts chromedriver, and a browser with it.
     pub fn start(window: Window) -> Self {
-        let driver = Command::new("chromedriver")
-            .arg("--port=0")
-            .stdout(Stdio::piped())
-            .spawn()
-            .expect("chromedriver: apt-get install chromium chromium-driver");
-        // From here on, the driver ends with this value, also if the browser does not start.
-        let mut browser = Self { driver, session: String::new() };
-        let said = BufReader::new(browser.driver.stdout.take().expect("a pipe"));
-        let port = said.lines().map_while(Result::ok).find_map(|line| {
-            let port = line.split("started successfully on port ").nth(1)?;
-            port.trim_end_matches('.').parse::<u16>().ok()
-        });
-        let address = format!("http://127.0.0.1:{}", port.expect("chromedriver says its port"));
+        let (mut browser, address) = Self::start_driver();
         let mut arguments = ARGUMENTS.to_vec();
         if is_root() {
             arguments.push("--no-sandbox");
