@@ -75,6 +75,7 @@ CASES = [
     ("gate: nothing judges the data", f"{ACCEPT} --setup 'python3 database.py setup' -- python3 database.py plain", OPEN),
     ("gate: no grant after a crash", f"--faults crash --limit 8s -- {SELLER} no-lease", OPEN),
     ("single try: sold out before the failover", f"{ACCEPT} --on sentinel --faults failover -- python3 redis_py.py", OPEN),
+    ("single try: token after the read", f"{ACCEPT} --faults late-write -- {SELLER} token reads-first", OPEN),
     ("gate: stuck after some holds", f"--faults none -- python3 -B -S {REPOSITORY}/tests/real/gate/forgetful.py", (1, "gets-stuck")),
     ("gate: different keys", f"--faults none -- {SELLER} own-key take", OPEN),
     ("postgresql: broken", f"{OWN} -- python3 database.py looks", LOST),
@@ -165,7 +166,8 @@ def main():
     cases = [(time, *case) for time in ("real", "auto") if options.time in (None, time) for case in CASES if options.only in case[0]]
     # The workflow has its own options, and PostgreSQL needs real time anyway.
     cases = [case for case in cases if case[0] == "auto" or options.time or not case[1].startswith(("docs/", "postgresql"))]
-    cases = [case for case in cases if case[0] == "auto" or not case[1].startswith("search")]
+    # Real time has no search, and its faults come after `fencepost: acquired`. So they miss a read before that line.
+    cases = [case for case in cases if case[0] == "auto" or not case[1].startswith(("search", "gate: token after the read"))]
     cases = [case for case in cases if case[0] == "real" or not case[1].startswith("single try")]
     if options.sample is not None:
         chosen = drawn(options.sample, [case[:2] for case in cases], SAMPLE)
