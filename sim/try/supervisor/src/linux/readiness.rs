@@ -70,8 +70,19 @@ impl Supervisor {
     }
 }
 
+/// Waits at most for this real time until the kernel has accepted or refused the connection of a `connect`.
+/// Returns whether it has, or `None` if the system refuses a copy of the socket.
+pub(super) fn await_connection(call: &Call, most: PollTimeout) -> Option<bool> {
+    let copies = copies_of(call, vec![(call.arguments[0] as i32, PollFlags::POLLOUT)])?;
+    let (socket, events) = copies.0.first()?;
+    Some(poll(&mut [PollFd::new(socket.as_fd(), *events)], most).ok()? > 0)
+}
+
 fn copies(call: &Call) -> Option<Copies> {
-    let wanted = wanted(call)?;
+    copies_of(call, wanted(call)?)
+}
+
+fn copies_of(call: &Call, wanted: Vec<(i32, PollFlags)>) -> Option<Copies> {
     let process = new_descriptor(libc::SYS_pidfd_open, call.process, 0)?;
     let mut copies = Copies(Vec::new());
     for (number, events) in wanted.into_iter().filter(|it| it.0 >= 0) {

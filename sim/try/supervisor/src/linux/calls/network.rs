@@ -4,13 +4,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::{Ipv4Addr, Ipv6Addr};
 use std::time::Duration;
 
+use nix::poll::PollTimeout;
+
 use super::peers::{Address, Bound, is_closed, socket_file};
 use super::ports::{LOCAL_PORTS, Place, Port};
 use super::socket_files::local_address;
+use super::step::error;
 use super::{Call, Outcome, Repeat, Run, Step, would_sleep};
 use crate::linux::Supervisor;
 use crate::linux::clock::{MICROSECOND, Nanos};
 use crate::linux::descriptors::Kind;
+use crate::linux::readiness::await_connection;
 use crate::linux::table::Awaited;
 use crate::{Error, ProgramId, TcpTimers};
 
@@ -22,6 +26,9 @@ const TYPE_MASK: i32 = 0xf;
 /// `SO_RCVTIMEO_NEW` and `SO_SNDTIMEO_NEW`. On x86-64 they take the same value as the older options.
 const RECEIVE_TIMEOUT: i32 = 66;
 const SEND_TIMEOUT: i32 = 67;
+
+/// Linux repeats a SYN after 1 s at the latest (`TCP_TIMEOUT_INIT`).
+const REPEATED_SYN_MILLIS: u16 = 2_000;
 
 #[derive(Clone, Default)]
 pub struct Socket {
@@ -114,6 +121,17 @@ fn at_ipv4_port(call: &Call, port: u16) -> Vec<u8> {
         bytes[8..24].copy_from_slice(&Ipv4Addr::LOCALHOST.to_ipv6_mapped().octets());
     }
     bytes
+}
+
+/// The kernel refuses a connection to a closed port at once, unless an earlier connection with the same two ports is in
+/// `TIME_WAIT`. Then it refuses only the repeated SYN. Virtual time would jump to the program's timeout meanwhile.
+fn await_refusal(call: &Call, real_port: u16) {
+    // A listener with a full queue also leaves a connection open. That wait belongs to the run.
+    if await_connection(call, PollTimeout::ZERO) == Some(false)
+        && is_closed((Ipv4Addr::LOCALHOST, real_port).into())
+    {
+        await_connection(call, REPEATED_SYN_MILLIS.into());
+    }
 }
 
 impl Supervisor {
@@ -324,6 +342,7 @@ impl Supervisor {
         let listener = port.and_then(|it| it.listener).map(|it| &self.programs[it.0]);
         let is_taken =
             listener.is_some_and(|it| !it.is_server && it.host != local.map(|it| it.port()));
+        let mut real_port = local.map(|it| it.port());
         if let Some(seen) = local.filter(|_| !is_taken)
             && let Some(&(_, real)) =
                 self.programs[call.program.0].ports.iter().find(|(port, _)| *port == seen.port())
@@ -335,6 +354,7 @@ impl Supervisor {
                 return Step::fail(libc::ECONNREFUSED);
             }
             self.network.used_routes.insert(seen.port());
+            real_port = Some(real);
             run = run.with_data(1, at_ipv4_port(call, real));
             let (count, socket) =
                 (&mut self.programs[call.program.0].connections, self.network.socket(inode));
@@ -345,7 +365,9 @@ impl Supervisor {
                 self.tell_timers(call, inode);
             }
         } else if let Some(address) = address {
-            match place.and_then(|it| self.network.real_port(it)) {
+            let private = place.and_then(|it| self.network.real_port(it));
+            real_port = private.or(real_port);
+            match private {
                 Some(real) if !has_ipv6 => {
                     run = run.with_data(1, at_ipv4_port(call, real));
                 }
@@ -382,21 +404,27 @@ impl Supervisor {
             self.touch(call, descriptor);
         }
         let deadline = self.deadline(call, timeout);
-        run.then(move |it, call, result| match would_sleep(result) {
-            // The kernel gives up before it looks at the answer of the peer.
-            Some(restart) if call.repeat.is_none() => {
-                Outcome::Again(Some(Repeat::new(restart, deadline)))
+        run.then(move |it, call, result| {
+            let is_pending = would_sleep(result).is_some() || result == error(libc::EINPROGRESS);
+            if let Some(port) = real_port.filter(|_| is_pending) {
+                await_refusal(call, port);
             }
-            Some(restart) => it.wait_or_fail(
-                call,
-                Awaited::Io,
-                Repeat::new(restart, deadline),
-                libc::EINPROGRESS,
-            ),
-            None => {
-                let descriptor = it.descriptor(call, descriptor);
-                it.touch(call, descriptor);
-                Outcome::Return(result)
+            match would_sleep(result) {
+                // The kernel gives up before it looks at the answer of the peer.
+                Some(restart) if call.repeat.is_none() => {
+                    Outcome::Again(Some(Repeat::new(restart, deadline)))
+                }
+                Some(restart) => it.wait_or_fail(
+                    call,
+                    Awaited::Io,
+                    Repeat::new(restart, deadline),
+                    libc::EINPROGRESS,
+                ),
+                None => {
+                    let descriptor = it.descriptor(call, descriptor);
+                    it.touch(call, descriptor);
+                    Outcome::Return(result)
+                }
             }
         })
     }

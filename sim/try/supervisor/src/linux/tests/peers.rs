@@ -77,6 +77,33 @@ fn a_routed_port_reaches_the_caller_without_a_jump() {
 }
 
 #[test]
+fn a_closed_port_refuses_at_once_although_its_last_connection_is_in_time_wait() {
+    // The server closes first, and the client comes back from the same port.
+    let script = r#"
+import socket, time
+def client(port):
+    it = socket.socket()
+    it.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    it.bind(("127.0.0.1", port))
+    return it
+for timeout in 20, None:
+    with socket.create_server(("127.0.0.1", 0)) as server, client(0) as first:
+        address, port = server.getsockname(), first.getsockname()[1]
+        first.connect(address)
+        server.accept()[0].close()
+        first.recv(1)
+    with client(port) as second:
+        second.settimeout(timeout)
+        began = time.monotonic()
+        try:
+            second.connect(address)
+        except OSError as error:
+            print(type(error).__name__, int(time.monotonic() - began))
+"#;
+    assert_eq!(output(&python(script)), "ConnectionRefusedError 0 ConnectionRefusedError 0");
+}
+
+#[test]
 fn the_caller_talks_to_a_supervised_server() {
     let path = Scratch::new("server");
     let mut bench = Bench::new(1);
