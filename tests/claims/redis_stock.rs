@@ -91,6 +91,21 @@ fn an_append_only_file_keeps_the_deduction_through_a_crash() {
     assert_eq!((outcome.verdict.books.sold, outcome.verdict.books.remaining), (1, 0));
 }
 
+#[test]
+fn a_crash_at_a_set_key_comes_between_setnx_and_expire_wherever_the_stock_is() {
+    for place in ["store", "redis", "redis-and-store"] {
+        let text = format!(
+            r#"duration = "30s"
+            backend = {{ kind = "redis" }}
+            lock = {{ recipe = "setnx-expire", ttl = "2s", stock_in = "{place}" }}
+            shop = {{ stock = 1, buyers = 2, rivals_after = "1s" }}
+            faults = [{{ kind = "crash", node = "buyer-1", when = {{ event = "key-set" }}, for = "1s" }}]"#
+        );
+        let outcome = outcome_of(&Scenario::from_toml("sale", &text).unwrap());
+        assert!(outcome.verdict.first(ViolationKind::StuckLock).is_some(), "{place}");
+    }
+}
+
 /// The first stock is older than the run, so no power loss takes it from the disk.
 #[test]
 fn an_early_power_loss_keeps_the_first_stock_and_can_bring_sold_items_back() {

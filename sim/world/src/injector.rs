@@ -25,6 +25,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use fencepost_core::machine::NodeId;
+use fencepost_core::note::Note;
 use fencepost_faults::{
     Action, Fault, FaultClass, HOLDER, MASTER, Plan, REPLICATION_EVENTS, REQUESTER, REST, Start,
 };
@@ -230,7 +231,7 @@ impl Armed {
     /// Applies the notes so far to the trigger. Returns when the fault begins, or `None` if the
     /// trigger still waits.
     pub fn pulled_in(&mut self, history: &History) -> Option<SimTime> {
-        let mut notes = history.notes();
+        let mut notes = history.notes().filter(|it| can_start_fault(history, it.2));
         let (_, record, _) = notes
             .find(|(_, record, note)| self.is_pulled_by(record.node, note.kind(), || false))?;
         match &self.fault.start {
@@ -262,6 +263,11 @@ impl Armed {
         self.waiting_for = left.checked_sub(1).filter(|left| *left > 0);
         self.waiting_for.is_none()
     }
+}
+
+/// A fault at `key-set` aims at the lock. The key of a stock in Redis is set before any client asks, and has events of its own.
+pub fn can_start_fault(history: &History, note: &Note) -> bool {
+    !matches!(note, Note::KeySet { key, .. } if history.redis_stock().is_some_and(|it| it.key == *key))
 }
 
 fn arm(fault: &Fault, names: &[String]) -> Result<Armed, UnknownNode> {

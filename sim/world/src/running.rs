@@ -15,7 +15,7 @@ use super::foreign::Gate;
 use super::fork::Ahead;
 use super::history::{Event, FaultId, LossReason, RecordId};
 use super::idle::Idle;
-use super::injector::{Armed, Injector};
+use super::injector::{Armed, Injector, can_start_fault};
 use super::kernel::Kernel;
 use super::limits::{LimitReached, Limits};
 use super::network::{HostState, Network};
@@ -354,7 +354,7 @@ impl Running {
             }
             Effect::Because(input) => *cause = Some(RecordId(input.0)),
             Effect::Note(note) => {
-                if injector.waits() {
+                if injector.waits() && can_start_fault(&kernel.history, &note) {
                     let pulled = injector.on_note(&kernel.history, *cause, id, note.kind());
                     for (fault, after) in pulled {
                         kernel.queue.push(kernel.now + after, Upcoming::FaultBegins(fault));
