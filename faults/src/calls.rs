@@ -130,14 +130,14 @@ impl Fault {
         }))
     }
 
-    /// Holds a client's next write on its way to the store, until the fault ends.
+    /// Delays a client's next write to the store by the time of [`Fault::lasting`], or for ever.
     ///
-    /// The fault begins when the client has read the stock, so the work takes a part of [`Fault::lasting`]. With
-    /// [`Fault::anytime`], it also begins just before the write. The client keeps its lock while it waits for the
-    /// store, for 30 s by default. So only a longer fault breaks a lock that is renewed.
+    /// That time counts from the sending of the write. The client keeps its lock while it waits for the store, for
+    /// 30 s by default. So only a longer fault breaks a lock that is renewed.
     pub fn late_write(who: Who<'_>) -> Self {
         let (from, to, message) = (who.name(), Who::Store.name(), Some("write".to_owned()));
-        Self::of(Action::HoldMessage { from, to, message }).at(When::StockSeen)
+        let hold = Self::of(Action::HoldMessage { from, to, message });
+        Self { counts_from_message: true, ..hold }.at(When::StockSeen)
     }
 
     /// Adds this time to each message from and to a node.

@@ -47,6 +47,9 @@ impl fmt::Display for Fault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} {}", self.action, self.start)?;
         match self.length {
+            Some(length) if self.counts_from_message => {
+                write!(f, " for {} from its sending", show(length))
+            }
             Some(length) => write!(f, " for {}", show(length)),
             None => Ok(()),
         }

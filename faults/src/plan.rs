@@ -42,6 +42,9 @@ pub struct Fault {
     pub start: Start,
     /// How long the fault lasts. `None` means for ever, or that the fault is over at once.
     pub length: Option<Duration>,
+    /// Whether the length of an [`Action::HoldMessage`] counts from the sending of its message. Such a fault waits for
+    /// that message without a limit. Other kinds always count from their start.
+    pub counts_from_message: bool,
     /// The kind of the fault, with its target.
     pub action: Action,
     /// The other moments at which a sweep tries the fault.
@@ -117,7 +120,7 @@ impl Action {
 impl Fault {
     /// Returns a fault at a written moment.
     pub const fn new(start: Start, length: Option<Duration>, action: Action) -> Self {
-        Self { start, length, action, timing: Timing::Written }
+        Self { start, length, counts_from_message: false, action, timing: Timing::Written }
     }
 
     pub const fn kind(&self) -> FaultKind {

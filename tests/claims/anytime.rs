@@ -43,15 +43,6 @@ fn a_crash_comes_between_setnx_and_expire() {
 }
 
 #[test]
-fn a_late_write_gets_its_whole_length() {
-    only_another_moment_shows(
-        Oversell,
-        Scenario::redis(),
-        Fault::late_write(Who::Holder).lasting(3 * SECOND),
-    );
-}
-
-#[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_master_dies_before_it_replicates() {
     let sale = Scenario::sentinel().with_lease(8 * SECOND).with_work(6 * SECOND);

@@ -20,6 +20,7 @@ mod guide_search;
 mod guide_systems;
 mod healed;
 mod jobs;
+mod late_write;
 mod laws;
 mod layout;
 mod lease_check;

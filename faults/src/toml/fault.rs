@@ -10,7 +10,7 @@ use super::keys::{Keys, Row, written, written_inline};
 use super::nodes::{FailoverTarget, Group, MessageName, Node, Nodes};
 use super::problem::{Problem, quoted, same_name};
 use super::table::Table;
-use super::types::{Accepts, Maybe, Time, Type};
+use super::types::{Accepts, Maybe, OneOf, Time, Type};
 use super::value::Value;
 use super::write::string;
 use crate::calls::RESTART_TAKES;
@@ -49,6 +49,7 @@ struct Draft {
     at: Option<Duration>,
     when: Option<Trigger>,
     length: Option<Duration>,
+    counts_from_message: bool,
     whom: Groups,
     details: Details,
 }
@@ -57,7 +58,7 @@ impl Draft {
     /// One of that kind that says nothing yet.
     fn new(kind: FaultKind) -> Self {
         let (whom, details) = (Groups::default(), NOTHING);
-        Self { kind, at: None, when: None, length: None, whom, details }
+        Self { kind, at: None, when: None, length: None, counts_from_message: false, whom, details }
     }
 
     fn of(fault: &Fault) -> Self {
@@ -67,7 +68,8 @@ impl Draft {
         };
         let ((one, other), details) = fault.action.parts();
         let whom = Groups { one: one.to_vec(), other: other.to_vec() };
-        Self { kind: fault.kind(), at, when, length: fault.length, whom, details }
+        let (length, counts_from_message) = (fault.length, fault.counts_from_message);
+        Self { kind: fault.kind(), at, when, length, counts_from_message, whom, details }
     }
 
     fn keys(&mut self, keys: &mut Keys<'_, '_>, nodes: Nodes<'_>) {
@@ -78,6 +80,11 @@ impl Draft {
         if !self.kind.is_instant() {
             let length = "how long the fault lasts; for ever without this key";
             keys.key("for", length, Maybe(Time::from(INSTANT)), &mut self.length);
+        }
+        if self.kind == FaultKind::HoldMessage {
+            let meaning = "whether `for` counts from the start of the fault, or from the sending of the message";
+            let moments = OneOf("moment", &[("start", false), ("message", true)]);
+            keys.key("counts_from", meaning, moments, &mut self.counts_from_message);
         }
         self.target_keys(keys, nodes);
         self.detail_keys(keys);
@@ -202,7 +209,9 @@ fn read_fault(mut table: Table<'_>, nodes: Nodes<'_>) -> Option<Fault> {
     let is_restart = name.as_str().is_some_and(|name| same_name(name, [RESTART]).is_some());
     let length = draft.length.or(is_restart.then_some(RESTART_TAKES));
     let action = draft.kind.action(draft.whom, draft.details);
-    Some(Fault::new(start?, length, action)).filter(|_| is_good && begins)
+    let fault = Fault::new(start?, length, action);
+    Some(Fault { counts_from_message: draft.counts_from_message, ..fault })
+        .filter(|_| is_good && begins)
 }
 
 /// A fault begins at a time or when something happens.

@@ -263,10 +263,11 @@ fn some_action() -> impl Strategy<Value = Action> {
 }
 
 fn some_fault() -> impl Strategy<Value = Fault> {
-    (some_start(), prop::option::of(some_duration()), some_action()).prop_map(
-        |(start, length, action)| {
+    (some_start(), prop::option::of(some_duration()), some_action(), any::<bool>()).prop_map(
+        |(start, length, action, from_message)| {
             let length = length.filter(|_| !action.kind().is_instant());
-            Fault::new(start, length, action)
+            let counts_from_message = from_message && action.kind() == FaultKind::HoldMessage;
+            Fault { counts_from_message, ..Fault::new(start, length, action) }
         },
     )
 }

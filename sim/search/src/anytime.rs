@@ -31,7 +31,7 @@ impl Opening {
     pub fn place(&self, fault: &Fault, after: Duration) -> Fault {
         let name = |node: &str| if is_of_holder(node) { &self.client } else { node }.to_owned();
         let start = Start::At(self.at.saturating_add(after));
-        Fault::new(start, fault.length, fault.action.renamed(name))
+        Fault { start, action: fault.action.renamed(name), ..fault.without_timing() }
     }
 }
 
@@ -65,7 +65,7 @@ pub fn openings(history: &History, opens: Duration, action: &Action) -> Vec<Open
             let at = if is_stop { moment.unread_until } else { moment.at };
             let is_request_to_store =
                 moment.kind.is_of_store && moment.kind.phase == Phase::BeforeSending;
-            // Such a fault waits for its message by itself, and has the most time left if it begins just before it.
+            // Such a fault waits for its message by itself, so other moments would only repeat these runs.
             if matches!(action, Action::HoldMessage { to, .. } if to == "store")
                 && !is_request_to_store
             {

@@ -32,6 +32,7 @@ use fencepost_faults::{
 
 use super::clients::holder;
 use super::history::{FaultId, History, RecordId};
+use super::kernel::Kernel;
 use super::network::{LinkId, MAX_RETRANSMISSION_TIMEOUT, SYN_TIMEOUT};
 use super::time::SimTime;
 
@@ -53,7 +54,8 @@ pub struct UnknownNode {
 #[non_exhaustive]
 pub struct FaultOutcome {
     pub fault: Fault,
-    /// When the fault began, or `None` if it never did.
+    /// When the fault began, or `None` if it never did. Its length counts from this moment, so that is the
+    /// sending of the message for [`Fault::counts_from_message`].
     pub began_at: Option<SimTime>,
     /// Whether the fault may have made a difference. For example, a message had to wait for a
     /// paused process, a partition stopped a message, or a process used a slow disk.
@@ -183,12 +185,13 @@ impl Injector {
         self.faults.push(armed);
     }
 
-    pub fn outcomes(&self, hits: &[u64]) -> Vec<FaultOutcome> {
-        let numbered = self.faults.iter().zip(hits);
+    pub fn outcomes(&self, kernel: &Kernel) -> Vec<FaultOutcome> {
+        let sent = |id| kernel.counted_from.iter().find(|it| it.0 == id).map(|it| it.1);
+        let numbered = (0..).map(FaultId).zip(self.faults.iter().zip(&kernel.hits));
         numbered
-            .map(|(armed, hits)| FaultOutcome {
+            .map(|(id, (armed, hits))| FaultOutcome {
                 fault: armed.fault.clone(),
-                began_at: armed.began_at,
+                began_at: sent(id).or(armed.began_at),
                 fired: armed.fired || *hits > 0,
                 hits: *hits,
             })

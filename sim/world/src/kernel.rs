@@ -14,6 +14,8 @@ pub struct Kernel {
     pub history: History,
     /// The number of hits of each fault.
     pub hits: Vec<u64>,
+    /// The faults whose length counts from a message, and when that message was sent.
+    pub counted_from: Vec<(FaultId, SimTime)>,
 }
 
 impl Kernel {
@@ -22,6 +24,7 @@ impl Kernel {
             now: SimTime::ZERO,
             queue: Queue::default(),
             hits: vec![0; faults.len()],
+            counted_from: Vec::new(),
             history: History::new(nodes, faults),
         }
     }

@@ -193,7 +193,7 @@ impl World {
         running.kernel.history.close(now);
         Ok(Run {
             seed,
-            faults: running.injector.outcomes(&running.kernel.hits),
+            faults: running.injector.outcomes(&running.kernel),
             history: running.kernel.history,
             simulated: now.elapsed(),
             events: running.events,

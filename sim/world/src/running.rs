@@ -121,7 +121,7 @@ impl Running {
         self.kernel.history.close(SimTime::after(duration));
         Run {
             seed: self.seed,
-            faults: self.injector.outcomes(&self.kernel.hits),
+            faults: self.injector.outcomes(&self.kernel),
             history: self.kernel.history,
             simulated: duration,
             events: self.events,

@@ -89,10 +89,11 @@ impl Scenario {
             Start::At(at) => *at,
             Start::When(it) => it.after.saturating_add(self.turn().saturating_mul(it.nth)),
         };
+        let until_sent = |it: &Fault| self.turn().saturating_mul(it.counts_from_message.into());
         let faults = sum(self
             .written_plan()
             .iter()
-            .flat_map(|it| [wait(it), effect_lasts(it).unwrap_or_default()]));
+            .flat_map(|it| [wait(it), until_sent(it), effect_lasts(it).unwrap_or_default()]));
         let opens = self.opens_after().saturating_add(self.shop.lock_use.rivals_after);
         let turns = self.turn().saturating_mul(self.shop.buyers.into());
         whole_seconds(sum([opens, faults, failover, lease, lease, turns]))

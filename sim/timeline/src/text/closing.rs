@@ -274,6 +274,7 @@ fn what_came_of(outcome: &FaultOutcome) -> String {
         None => format!("{fault}: never began"),
         Some(began) if matches!(outcome.fault.action, Action::HoldMessage { .. }) => {
             match outcome.fired {
+                true if fault.counts_from_message => format!("{fault}: struck at {began}"),
                 true => format!("{fault}: armed at {began}, {}", hits(kind, outcome.hits)),
                 false => format!("{fault}: armed at {began}, no such message came"),
             }

@@ -34,7 +34,7 @@ impl Live<'_> {
         let Running { kernel, injector, events, .. } = &*self.running;
         let mut history = kernel.history.clone();
         history.close(kernel.now);
-        let faults = injector.outcomes(&kernel.hits);
+        let faults = injector.outcomes(kernel);
         Run { seed, faults, history, simulated: kernel.now.elapsed(), events: *events }
     }
 

@@ -8,6 +8,7 @@ use fencepost_core::machine::{ConnectionId, NodeId};
 use super::{LinkId, Network};
 use crate::history::{Event, FaultId, MessageId};
 use crate::kernel::Kernel;
+use crate::queue::Upcoming;
 use crate::time::SimTime;
 
 impl Network {
@@ -47,16 +48,15 @@ impl Network {
         }
     }
 
-    /// Holds the next message of that name on one of these links until a moment, or for ever if that
-    /// is `None`.
+    /// Holds the next message of that name on one of these links.
     pub fn hold(
         &mut self,
         fault: FaultId,
         links: Vec<LinkId>,
         name: Option<String>,
-        until: Option<SimTime>,
+        release: Release,
     ) {
-        self.holds.0.push(Hold { fault, links, name, until });
+        self.holds.0.push(Hold { fault, links, name, release });
     }
 
     /// Stops waiting for a message to hold.
@@ -87,7 +87,17 @@ struct Hold {
     fault: FaultId,
     links: Vec<LinkId>,
     name: Option<String>,
-    until: Option<SimTime>,
+    release: Release,
+}
+
+/// When a held message arrives.
+#[derive(Clone, Copy)]
+pub enum Release {
+    /// At this moment, unless it would arrive later anyway.
+    At(SimTime),
+    /// This much later than it would. The length of the fault counts from the sending.
+    After(Duration),
+    Never,
 }
 
 impl Holds {
@@ -99,7 +109,7 @@ impl Holds {
         self.0.is_empty()
     }
 
-    /// Returns the moment until which a message is held, if a fault has waited for it.
+    /// Returns when a message arrives that is due at `arrival`, if a fault has waited for it.
     #[inline]
     pub fn take(
         &mut self,
@@ -107,6 +117,7 @@ impl Holds {
         from: NodeId,
         to: NodeId,
         message: MessageId,
+        arrival: SimTime,
     ) -> Option<SimTime> {
         if self.is_empty() {
             return None;
@@ -119,6 +130,14 @@ impl Holds {
         let hold = self.0.remove(place);
         kernel.hit(&[hold.fault]);
         kernel.record(None, from, Event::Held(message));
-        Some(hold.until.unwrap_or(SimTime::from_nanos(u64::MAX)))
+        Some(match hold.release {
+            Release::At(until) => arrival.max(until),
+            Release::After(length) => {
+                kernel.counted_from.push((hold.fault, kernel.now));
+                kernel.queue.push(kernel.now + length, Upcoming::FaultEnds(hold.fault));
+                arrival + length
+            }
+            Release::Never => SimTime::from_nanos(u64::MAX),
+        })
     }
 }

@@ -31,6 +31,7 @@ use fencepost_core::machine::{CloseReason, ConnectionId, NodeId};
 
 use self::connection::Connections;
 use self::faults::Holds;
+pub use self::faults::Release;
 pub use self::keepalive::Keepalive;
 use self::keepalive::Keepalives;
 use self::link::Links;

@@ -87,11 +87,11 @@ impl Network {
         let left_at = kernel.now;
         let arrival = self.links.arrival(kernel, from, to);
         let held_until = match segment {
-            Segment::Message(message) => self.holds.take(kernel, from, to, message),
+            Segment::Message(message) => self.holds.take(kernel, from, to, message, arrival),
             _ => None,
         };
         let arrival = match held_until {
-            Some(until) => stream.delay(segment, arrival.max(until)),
+            Some(until) => stream.delay(segment, until),
             None => stream.line_up(arrival),
         };
         let upcoming = Upcoming::Arrival { connection, direction, segment, left_at };
