@@ -58,12 +58,11 @@ pub trait ByTier {
 
 impl ByTier for Scenario {
     fn sweep_by_tier(self, long: u64) -> Sweep {
-        let sweep = self.sweep(seeds(2, long));
-        if cfg!(long_tests) { sweep } else { sweep.sample() }
+        self.sweep(seeds(2, long))
     }
 
     fn sweep_once_or(self, long: u64) -> Sweep {
-        if cfg!(long_tests) { self.sweep(0..long) } else { self.sweep(0..1).sample() }
+        self.sweep(seeds(1, long))
     }
 }
 
@@ -81,7 +80,7 @@ pub fn with_stale_holder(scenario: Scenario) -> Scenario {
 
 /// Three buyers who want three pieces and have half a minute.
 pub fn sale(lock: Recipe, backend: Backend) -> Scenario {
-    Scenario::default().but(|s| {
+    Scenario::default().with_faults([]).but(|s| {
         s.title = format!("A sale under {} on {}", lock.as_str(), backend.as_str());
         s.lock = lock;
         s.backend = Some(backend);

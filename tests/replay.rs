@@ -7,7 +7,7 @@ use fencepost::judge::ViolationKind::{ForeignRelease, Oversell, StuckLock};
 use fencepost::prelude::*;
 
 fn race() -> Scenario {
-    Scenario::default().but(|s| {
+    Scenario::default().with_faults([]).but(|s| {
         s.title = "The race".to_owned();
         s.lock = Recipe::None;
         s.shop.stock = 1;

@@ -33,7 +33,7 @@ pub enum Who<'a> {
 pub enum When {
     /// The run starts. No client holds the lock yet.
     Start,
-    /// A client has got the lock. This is the default.
+    /// A client has got the lock. A single run takes this event for a fault without a moment.
     Acquired,
     /// A client has read the stock, and has not written it yet.
     StockSeen,
@@ -137,7 +137,7 @@ impl Fault {
     pub fn late_write(who: Who<'_>) -> Self {
         let (from, to, message) = (who.name(), Who::Store.name(), Some("write".to_owned()));
         let hold = Self::of(Action::HoldMessage { from, to, message });
-        Self { counts_from_message: true, ..hold }.at(When::StockSeen)
+        Self { start: When::StockSeen.start(1, Duration::ZERO), counts_from_message: true, ..hold }
     }
 
     /// Adds this time to each message from and to a node.
@@ -150,7 +150,8 @@ impl Fault {
         Self::of(Action::DropConnection(who.against_all()))
     }
 
-    /// Sets the event at which the fault begins.
+    /// Sets the event at which the fault begins. Without `at`, [`Fault::nth`] and [`Fault::after`], a sweep tries the
+    /// fault at every moment.
     ///
     /// # Panics
     ///
@@ -160,6 +161,9 @@ impl Fault {
     pub fn at(mut self, when: When) -> Self {
         let nth = self.trigger().map_or(1, |it| it.nth.max(1));
         self.start = when.start(nth, *self.wait());
+        if self.timing == Timing::Usual {
+            self.timing = Timing::Written;
+        }
         if when == When::KeySet {
             // No client believes in its lock yet.
             self.action =
@@ -191,8 +195,9 @@ impl Fault {
         self
     }
 
-    /// Lets a sweep search for the worst moment. Under each seed, it tries the written moment, each event of [`When`],
-    /// and each kind of message in early and in late turns. That takes up to a few hundred runs, so a few seeds are enough.
+    /// Lets a sweep try every moment under each of its seeds: the written one, each event of [`When`], and each kind of
+    /// message in early and in late turns. That takes up to a few hundred runs for each seed. For a fault without a
+    /// moment, the sweep spreads the same moments over its seeds.
     ///
     /// [`Who::Holder`] is then also a client whose grant is on its way, or one that is releasing the lock. Of several
     /// such faults, the sweep moves each one alone, and then all together with the distances of [`Fault::after`].
@@ -203,7 +208,7 @@ impl Fault {
         Self { timing: Timing::Anytime, ..self }
     }
 
-    /// Keeps the fault at its written moment. Without this call, a sweep also tries a pause later in the same work.
+    /// Keeps the fault at its written moment. After [`Fault::at`] alone, a sweep also tries a pause later in the same work.
     #[must_use]
     pub fn exactly(self) -> Self {
         Self { timing: Timing::Exactly, ..self }
@@ -222,7 +227,8 @@ impl Fault {
     }
 
     fn of(action: Action) -> Self {
-        Self::new(When::Acquired.start(1, Duration::ZERO), None, action)
+        let start = When::Acquired.start(1, Duration::ZERO);
+        Self { timing: Timing::Usual, ..Self::new(start, None, action) }
     }
 
     const fn trigger(&mut self) -> Option<&mut Trigger> {

@@ -14,7 +14,8 @@ fn pause(seconds: u32) -> Fault {
 /// The written moment passes, another one fails, and the file of that run fails again.
 #[track_caller]
 fn only_another_moment_shows(kind: ViolationKind, sale: Scenario, fault: Fault) {
-    sale.clone().with_faults([fault.clone()]).sweep(0..1).must_never(kind);
+    let written = if fault.has_no_moment() { fault.clone().exactly() } else { fault.clone() };
+    sale.clone().with_faults([written]).sweep(0..1).must_never(kind);
     let found = sale.with_faults([fault.anytime()]).sweep(0..1).must_find(kind);
     let saved = Scenario::from_toml("found", &found.scenario.to_toml()).expect("a scenario");
     assert_eq!(

@@ -13,6 +13,7 @@ mod explanations;
 mod exports;
 mod first;
 mod first_look;
+mod first_tests;
 mod found;
 mod guide_anytime;
 mod guide_pause;

@@ -6,6 +6,7 @@ use fencepost::judge::Level;
 use fencepost::prelude::*;
 use fencepost::scenario::{Backend, Failure, Outcome};
 use fencepost_report::html::drawing::Picture;
+use fencepost_scenario::evidence::{Evidence, Judgement, Question};
 use fencepost_stories::{of_corpus, outcome_of};
 use fencepost_timeline::evidence;
 use fencepost_world::judge::{Loss, LostWrite};
@@ -221,7 +222,13 @@ fn one_run_that_ends_with_a_sold_item_on_offer_keeps_a_hunt_from_holding() {
     let restart = of_corpus("stock-in-redis-old-snapshot");
     let short = restart.clone().but(|s| s.duration = Duration::from_secs(2));
     let cured = restart.with_stock_in(StockPlace::RedisAndStore);
-    let [short, cured] = [short, cured].map(|it| evidence::Evidence::of(&it, &outcome_of(&it)));
-    assert_eq!(cured.untested(None), None);
-    assert_eq!(cured.plus(short).untested(None), Some(evidence::Untested::NoLaterSale));
+    let [short, cured] = [short, cured].map(|it| {
+        let outcome = outcome_of(&it);
+        Evidence::of(&outcome.verdict.books, it.gap(&outcome, Question::Anything).as_ref())
+    });
+    assert_eq!(cured.judge(false, []), Judgement::Pass);
+    assert_eq!(
+        cured.plus(short).judge(false, []).untested(),
+        Some(evidence::Untested::NoLaterSale)
+    );
 }

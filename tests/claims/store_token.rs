@@ -43,7 +43,7 @@ fn random_faults_give_two_holders_and_oversell_only_without_the_token() {
     for (hunt, (overlaps, oversells)) in hunts().into_iter().zip(failing) {
         hunt.clone().sweep(seeds_from(overlaps, 500)).must_find(TwoHolders);
         let tested = if cfg!(long_tests) { 0..500 } else { oversells..oversells + 1 };
-        hunt.clone().sweep(tested).sample().must_never(Oversell);
+        hunt.clone().sweep(tested).must_never(Oversell);
         with(TokenFrom::Lock, hunt).sweep(seeds_from(oversells, 500)).must_find(Oversell);
     }
 }

@@ -9,6 +9,7 @@ pub use fencepost_world::{judge, owners};
 pub mod backends;
 pub mod corpus;
 pub mod determinism;
+pub mod evidence;
 pub mod own;
 pub mod products;
 pub mod quiet;

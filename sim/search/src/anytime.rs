@@ -13,7 +13,7 @@ use fencepost_faults::{Action, Fault, FaultClass, HOLDER, REQUESTER, Start};
 use fencepost_world::history::History;
 
 use crate::clients::{Clients, State};
-use crate::moments::{self, Moment, Phase, time};
+use crate::moments::{self, Kind, Moment, Phase, time};
 
 /// The number of moments of each kind: the first, the last, and others at equal distances.
 const OF_EACH_KIND: usize = 3;
@@ -23,7 +23,15 @@ const OF_EACH_KIND: usize = 3;
 pub struct Opening {
     pub at: Duration,
     client: String,
+    pub place: Place,
 }
+
+/// What an opening is under any seed: a kind of message, and which of these messages it is.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Place(Sort, usize);
+
+/// The kind of a message, whether its client waits for another one, and whether the fault names its two ends.
+type Sort = (Kind, bool, [bool; 2]);
 
 impl Opening {
     /// Returns a fault that begins this much later. A client that waits for its grant or releases its lock believes in
@@ -46,6 +54,8 @@ pub fn openings(history: &History, opens: Duration, action: &Action) -> Vec<Open
     let grants = history.notes().filter(|it| matches!(it.2, Note::Acquired { .. }));
     let grants = Vec::from_iter(grants.map(|it| (time(it.1.at), it.1.node)));
     let has_turn = |client: NodeId, moment: &Moment| match moment.kind.state {
+        // Without a lock, it is always the turn of each client.
+        _ if grants.is_empty() => true,
         State::Holding | State::Releasing => true,
         State::Waiting if !moment.is_queued => {
             let next = grants.get(grants.partition_point(|it| it.0 < moment.at));
@@ -53,7 +63,7 @@ pub fn openings(history: &History, opens: Duration, action: &Action) -> Vec<Open
         }
         _ => false,
     };
-    let mut kinds = BTreeMap::<_, Vec<Opening>>::new();
+    let mut kinds = BTreeMap::<Sort, Vec<(Duration, &str)>>::new();
     for node in Clients::of(history).all().map(|it| it.node) {
         let client = history.name(node);
         for moment in moments::all(history, node, opens) {
@@ -72,17 +82,18 @@ pub fn openings(history: &History, opens: Duration, action: &Action) -> Vec<Open
                 continue;
             }
             let is_named = [client, &moment.peer].map(|it| named.contains(&it));
-            let opening = Opening { at, client: client.to_owned() };
-            kinds.entry((moment.kind, moment.is_queued, is_named)).or_default().push(opening);
+            kinds.entry((moment.kind, moment.is_queued, is_named)).or_default().push((at, client));
         }
     }
     let mut chosen = Vec::new();
-    for mut all in kinds.into_values() {
+    for (sort, mut all) in kinds {
         all.order();
-        let places = (0..OF_EACH_KIND).map(|step| step * (all.len() - 1) / (OF_EACH_KIND - 1));
-        chosen.extend(places.map(|place| all[place].clone()));
+        chosen.extend((0..OF_EACH_KIND).map(|step| {
+            let (at, client) = all[step * (all.len() - 1) / (OF_EACH_KIND - 1)];
+            Opening { at, client: client.to_owned(), place: Place(sort.clone(), step) }
+        }));
     }
     chosen.order();
-    chosen.dedup();
+    chosen.dedup_by(|one, other| (one.at, &one.client) == (other.at, &other.client));
     chosen
 }

@@ -9,6 +9,7 @@ use fencepost_timeline::words;
 use super::explained;
 use super::progress;
 use super::running::Running;
+use super::runs::Ran;
 use crate::judge::ViolationKind;
 use crate::report::html::Shown;
 use crate::scenario::{Outcome, Scenario};
@@ -41,7 +42,8 @@ impl Origin {
 
 /// Fails the test because a run shows a violation. Names the run before it shrinks it.
 #[track_caller]
-pub fn violation(scenario: &Scenario, outcome: &Outcome, kind: ViolationKind, origin: Origin) -> ! {
+pub fn violation(ran: &Ran, kind: ViolationKind, origin: Origin) -> ! {
+    let Ran { scenario, outcome, .. } = ran;
     let run = format!("{} of \"{}\"", origin.in_words(), scenario.true_title());
     let what = match kind == Scenario::PANIC {
         true => format!("{run} panics"),
@@ -55,7 +57,7 @@ pub fn violation(scenario: &Scenario, outcome: &Outcome, kind: ViolationKind, or
         None => explain(scenario, outcome, Some(kind), origin),
     };
     let detail = outcome.verdict.first(kind).map_or("", |violation| &violation.detail);
-    panic!("{what}: {detail}\n\n{steps}")
+    panic!("{what}: {detail}\n\n{}{steps}", ran.preface())
 }
 
 /// Describes a run. `kind` is the violation that the claim is about, if any.

@@ -18,9 +18,14 @@
 //!
 //! | the fault has | the sweep tries |
 //! |---|---|
-//! | [`anytime`](crate::faults::Fault::anytime) | each kind of event and of message, in early and in late turns |
+//! | no moment | each kind of event and of message, in early and in late turns. It spreads them over its seeds. |
+//! | [`anytime`](crate::faults::Fault::anytime) | all of these under each seed |
+//! | [`at`](crate::faults::Fault::at), `nth` or `after` | only a pause during the work: at the end of that work, just before a renewal, and between a check of the lock and the write |
 //! | [`exactly`](crate::faults::Fault::exactly) | no other moment |
-//! | neither | only a pause during the work: at the end of that work, just before a renewal, and between a check of the lock and the write |
+//!
+//! A claim passes only if, in some run, the faults had an effect, the clients competed, and the shop sold before and
+//! after the faults wherever a correct one could. If no run was like that, a sweep runs again with more items, time
+//! and faults. If the servers have lost a held lock, and the test has not set its work, it runs again with longer work.
 //!
 //! If a run breaks a claim, the test names its seed at once, and then panics. The message has the steps of the
 //! smallest run that fails in the same way, and the command that replays the failure with `cargo test` or
@@ -37,37 +42,38 @@
 //!
 //! [`Sweep::must_find`] tries its own seeds first, because the variable may be meant for another claim.
 
-mod anytime;
-mod doubts;
-mod evidence;
 mod failing;
-mod fired;
+mod later_pauses;
 mod moments;
 #[cfg(madsim)]
 #[cfg(test)]
 mod own_locks;
 mod possible;
 mod progress;
+mod rounds;
 mod running;
 mod runs;
 mod search;
 mod seeds;
+mod short_work;
 mod story;
+mod tally;
 mod target;
 
 use std::borrow::Borrow;
 use std::ops::Range;
 
+use fencepost_scenario::evidence::Untested;
 use fencepost_scenario::quiet;
 use fencepost_timeline::words;
 
 use self::failing::Origin;
-use self::fired::Fired;
-use self::moments::first_at_any_moment;
-use self::runs::{Ran, Sought, show_if_replayed};
+use self::rounds::Rounds;
+use self::runs::{Ran, Sought};
 pub use self::search::{Faults, Search};
 use self::seeds::Seeds;
 pub(crate) use self::story::explained;
+use self::tally::Tally;
 #[cfg(doc)]
 use crate::judge::Invariant;
 use crate::judge::ViolationKind;
@@ -105,7 +111,6 @@ impl Claims for Scenario {
             scenario: self,
             seeds: Seeds::from_environment(seeds.clone()),
             own: Seeds::Range(seeds),
-            is_sample: false,
         }
     }
 }
@@ -118,7 +123,6 @@ pub struct Sweep {
     seeds: Seeds,
     /// The seeds that the test itself names.
     own: Seeds,
-    is_sample: bool,
 }
 
 /// The first run that shows the violation.
@@ -133,6 +137,12 @@ pub struct Found {
 }
 
 impl Found {
+    fn of(ran: Ran, kind: ViolationKind, origin: Origin) -> Self {
+        print!("{}", ran.preface());
+        let scenario = ran.scenario.with_fixed_duration(None).but(|s| s.faults = s.written_plan());
+        Self { scenario, outcome: ran.outcome, kind, origin }
+    }
+
     #[must_use]
     pub const fn seed(&self) -> u64 {
         self.outcome.run.seed
@@ -197,13 +207,6 @@ impl Found {
 }
 
 impl Sweep {
-    /// Says that the seeds are a few of a longer sweep. They need not draw each kind of random fault.
-    #[doc(hidden)]
-    pub const fn sample(mut self) -> Self {
-        self.is_sample = true;
-        self
-    }
-
     /// Claims that at least one run shows the violation, and returns the run with the lowest seed
     /// that does. `kind` is a [`ViolationKind`], or an [`Invariant`] of the scenario or its name.
     ///
@@ -229,39 +232,35 @@ impl Sweep {
     pub fn must_find(self, kind: impl Into<ViolationKind>) -> Found {
         let kind = kind.into();
         possible::require(&self.scenario, kind);
-        let scenario = self.scenario.clone().swept_for(Some(kind));
-        let fired = Fired::of(&scenario, Some(kind));
-        show_if_replayed(&scenario, &self.seeds, Some(kind));
-        let (sought, is_replay) = (Sought::Violation(kind), self.seeds.is_replay());
-        let mut found = first_at_any_moment(&self.scenario, &self.own, &fired, sought, is_replay);
+        let (scenario, sought) = (&self.scenario, Sought::Violation(kind));
+        let tally = Tally::new(scenario, Some(kind));
+        let mut found = self.first_failure(&self.own, sought, &tally);
         let mut seeds = self.own.to_string();
         if found.is_none() && self.seeds != self.own {
-            found = first_at_any_moment(&self.scenario, &self.seeds, &fired, sought, is_replay);
+            found = self.first_failure(&self.seeds, sought, &tally);
             seeds = format!("{seeds} and {}", self.seeds);
         }
-        let Some(Ran { scenario, outcome, .. }) = found else {
-            let unjudged = fired
-                .never_judged(kind)
-                .or_else(|| fired.doubts.of_clocks()?.err())
-                .or_else(|| fired.doubts.of_short_work())
-                .or_else(|| possible::patient_buyer(&scenario))
-                .map(|reason| reason + "\n");
+        self.show_if_replayed(found.as_ref(), sought);
+        let Some(ran) = found else {
+            let doubts = (tally.judgement().untested().map(|it| tally.explain(it)).into_iter())
+                .chain(tally.why_clocks_are_untested())
+                .chain(possible::patient_buyer(scenario))
+                .chain(possible::misplaced_settings(scenario))
+                .chain(scenario.lost_settings());
             panic!(
-                "{kind} must be found, but none of the seeds {seeds} of \"{}\" shows it\n{}{fired}{}",
+                "{kind} must be found, but none of the seeds {seeds} of \"{}\" shows it in {tally}{}",
                 scenario.true_title(),
-                unjudged.unwrap_or_default(),
-                scenario.remarks().join("\n"),
+                String::from_iter(doubts.map(|it| format!("\n{it}"))),
             );
         };
-        let scenario = scenario.with_fixed_duration(None).but(|s| s.faults = s.written_plan());
-        Found { origin: Origin::Seed(outcome.run.seed), scenario, outcome, kind }
+        let origin = Origin::Seed(ran.outcome.run.seed);
+        Found::of(ran, kind, origin)
     }
 
     /// Claims that no run shows the violation. `kind` is a [`ViolationKind`], or an [`Invariant`]
     /// of the scenario or its name.
     ///
-    /// Prints how many runs had two holders, and how many were judged. Warns on standard error if the faults missed
-    /// the lock in almost all runs, or if only the short work saved the lock.
+    /// Prints how many runs had two holders, and how many were judged.
     ///
     /// ```
     /// use fencepost::claim::Claims as _;
@@ -288,13 +287,9 @@ impl Sweep {
     /// * The claim is about [`ViolationKind::LongWait`], and the scenario has no `max_wait`.
     /// * The claim is about scheduled jobs, and the scenario has no schedule.
     /// * The claim is about [`ViolationKind::TornRead`], and the scenario has no readers.
-    /// * A declared fault or a kind of random fault took effect in no run.
-    /// * No run could have shown the violation.
+    /// * [No run could have shown the violation](self). With `FENCEPOST_SEED`, the single run may lack faults and sales.
+    /// * A setting has no effect or cannot work.
     /// * A fault changes a client's clock, and your own lock sends the time of `SystemTime::now()`.
-    /// * In no run was a client granted the lock, or the store refused every order for its token.
-    ///   Claims about an [`Invariant`] do not check this.
-    ///
-    /// With `FENCEPOST_SEED`, the single run may lack faults, grants and sales.
     #[track_caller]
     pub fn must_never(self, kind: impl Into<ViolationKind>) {
         let kind = kind.into();
@@ -322,9 +317,7 @@ impl Sweep {
     /// # Panics
     ///
     /// * `check` rejects an outcome, or panics.
-    /// * A declared fault or a kind of random fault took effect in no run. With `FENCEPOST_SEED`,
-    ///   this is allowed.
-    /// * The range of seeds is empty, or a run fails with an error.
+    /// * The runs are no pass for another reason of [`Sweep::must_never`].
     #[track_caller]
     pub fn must_hold(self, law: &str, check: impl Fn(&Outcome) -> Result<(), String> + Sync) {
         let breaks = |outcome: &Outcome| match quiet::in_claim(|| check(outcome)) {
@@ -336,46 +329,53 @@ impl Sweep {
 
     #[track_caller]
     fn must_hold_of_all(self, claim: &str, sought: Sought<'_>) {
-        let about = sought.kind();
-        let (scenario, seeds) = (self.scenario.clone().swept_for(about), self.seeds);
-        let mut fired = Fired::of(&scenario, about);
-        fired.is_sample = self.is_sample;
-        let title = scenario.true_title();
-        show_if_replayed(&scenario, &seeds, about);
-        let failed = first_at_any_moment(&self.scenario, &seeds, &fired, sought, seeds.is_replay());
-        if let Some(Ran { scenario, outcome, finding: Some(wrong) }) = failed {
-            let seed = outcome.run.seed;
+        let (scenario, seeds, about) = (&self.scenario, &self.seeds, sought.kind());
+        let (title, tally) = (scenario.true_title(), Tally::new(scenario, about));
+        let failed = self.first_failure(seeds, sought, &tally);
+        self.show_if_replayed(failed.as_ref(), sought);
+        if let Some(ran @ Ran { finding: Some(wrong), .. }) = &failed {
+            let seed = ran.outcome.run.seed;
             if let Some(kind) = about {
-                failing::violation(&scenario, &outcome, kind, Origin::Seed(seed));
+                failing::violation(ran, kind, Origin::Seed(seed));
             }
-            let steps = failing::explain(&scenario, &outcome, None, Origin::Seed(seed));
-            panic!("{claim}, but seed {seed} of \"{title}\" breaks it: {wrong}\n\n{steps}");
+            let steps = failing::explain(&ran.scenario, &ran.outcome, None, Origin::Seed(seed));
+            let preface = ran.preface();
+            panic!(
+                "{claim}, but seed {seed} of \"{title}\" breaks it: {wrong}\n\n{preface}{steps}"
+            );
         }
-        let of_clocks = fired.doubts.of_clocks();
-        if let Some(reason) = fired
-            .says_nothing(&scenario, about, seeds.is_replay())
-            .or_else(|| of_clocks.clone()?.err())
-        {
+        // The user has asked for this one run, whatever its faults are.
+        let counts = |reason: &Untested| !seeds.is_replay() || *reason >= Untested::CannotShow;
+        let untested = tally.judgement().untested().filter(counts).map(|it| tally.explain(it));
+        let reason = untested
+            .or_else(|| tally.why_clocks_are_untested())
+            .or_else(|| possible::misplaced_settings(scenario));
+        if let Some(reason) = reason {
             panic!(
                 "the claim \"{claim}\" about \"{title}\" under the seeds {seeds} proves nothing: {reason}"
             );
         }
-        println!(
-            "\"{title}\": no {} in {}",
-            about.map_or("failure", ViolationKind::as_str),
-            fired.summary(about)
-        );
-        scenario.remarks().iter().for_each(|it| println!("{it}"));
-        let of_work = fired.doubts.of_short_work();
-        of_clocks.iter().flatten().chain(&of_work).for_each(|it| progress::say(it));
-        if let Seeds::Replay(seed) = seeds {
-            progress::say(&format!(
-                "warning: only seed {seed} has run, because an environment variable names it."
-            ));
-        } else if let Some(kind) = about.filter(|_| of_work.is_none())
-            && let Some(warning) = fired.evidence.warning(&scenario, kind)
-        {
-            progress::say(&warning);
+        println!("\"{title}\": no {} in {tally}", about.map_or("failure", ViolationKind::as_str));
+        scenario.lost_settings().iter().for_each(|it| println!("{it}"));
+        if let Some(variable) = seeds::variable_in_use() {
+            println!("{variable} has chosen the seeds {seeds}.");
+        }
+    }
+
+    #[track_caller]
+    fn first_failure(&self, seeds: &Seeds, sought: Sought<'_>, tally: &Tally<'_>) -> Option<Ran> {
+        Rounds::new(&self.scenario, [&self.own, seeds], sought, tally)
+            .first_failure(self.seeds.is_replay())
+    }
+
+    /// Shows the run of a replayed seed: the one that has failed, or else the written one.
+    fn show_if_replayed(&self, failed: Option<&Ran>, sought: Sought<'_>) {
+        let Seeds::Replay(seed) = self.seeds else { return };
+        match failed.filter(|it| it.outcome.run.seed == seed) {
+            Some(ran) => runs::show(&ran.scenario, seed, sought.kind()),
+            None => {
+                runs::show(&self.scenario.clone().swept_for(sought.kind()), seed, sought.kind())
+            }
         }
     }
 }

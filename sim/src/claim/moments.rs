@@ -1,87 +1,240 @@
-//! The order in which a sweep tries the moments of written faults.
+//! Chooses the other moments at which a sweep tries a written fault.
+//!
+//! These are the events that a test can write, in the first turns, and the messages that the search finds in a run with
+//! the longest work. They depend only on the seed, so the command that replays a seed comes to the same run.
 
-use fencepost_faults::Timing;
+use std::collections::BTreeMap;
+use std::time::Duration;
 
-use super::Seeds;
-use super::doubts::Pauses;
-use super::fired::Fired;
-use super::runs::{Ran, Sought, first, first_moved, show_if_replayed};
-use crate::judge::ViolationKind;
-use crate::scenario::{Outcome, Scenario};
+use fencepost_faults::{Fault, HOLDER, REQUESTER, Start, Timing, When};
+use fencepost_search::TASKS_TAKE;
+use fencepost_search::anytime::{Place, openings};
+use fencepost_world::logging;
 
-/// Returns the first run with a finding. The other moments come after all seeds, so they hide no failure of the written ones.
-#[track_caller]
-pub fn first_at_any_moment(
-    scenario: &Scenario,
-    seeds: &Seeds,
-    fired: &Fired,
-    sought: Sought<'_>,
-    is_muted: bool,
-) -> Option<Ran> {
-    let swept = scenario.clone().swept_for(sought.kind());
-    let written = first_in_written_turn(&swept, seeds, fired, sought, is_muted);
-    if written.is_some() || scenario.faults.iter().all(|it| it.timing != Timing::Anytime) {
-        return written;
-    }
-    // A run goes on by itself until the lock has recovered, so these many runs need no time for the whole deadline.
-    let swept = match sought.kind() {
-        Some(ViolationKind::StuckLock) if scenario.random_faults.is_none() => {
-            swept.but(|s| s.duration = scenario.current_duration())
-        }
-        _ => swept,
-    };
-    fired.doubts.follow(Pauses::AtLastMoment);
-    let ran = first_moved(&swept, seeds, fired, sought)?;
-    let moved =
-        ran.outcome.plan.iter().zip(swept.written_plan()).filter(|(now, before)| *now != before);
-    let moved = Vec::from_iter(moved.map(|it| format!("`{}`", it.0))).join(" and ");
-    println!(
-        "seed {}: the written moment passes, but the lock fails with {moved}.",
-        ran.outcome.run.seed
-    );
-    show_if_replayed(&ran.scenario, seeds, sought.kind());
-    Some(ran)
+use super::runs;
+use crate::scenario::{Recipe, Scenario};
+
+/// Each event is tried in this many turns. The first holder meets new connections, and the second one has waited.
+const TURNS: u32 = 3;
+
+/// A sweep adds at most this many runs for the faults without a moment.
+const MOST_RUNS: usize = 500;
+
+/// Of these, so many may go to the runs that show the moments of a seed.
+const MOST_PROBES: usize = 60;
+
+/// The moments are spread over the first seeds of a sweep.
+const MOST_SEEDS: usize = 20;
+
+/// Faults at another moment of one seed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Moved {
+    pub seed: u64,
+    /// Each fault has its place in the scenario.
+    pub faults: Vec<(usize, Fault)>,
+    moment: Moment,
 }
 
-/// Tries the written moments, and then each pause later in the work that it has met.
-#[track_caller]
-fn first_in_written_turn(
-    scenario: &Scenario,
-    seeds: &Seeds,
-    fired: &Fired,
-    sought: Sought<'_>,
-    is_muted: bool,
-) -> Option<Ran> {
-    fired.doubts.follow(Pauses::AsWritten);
-    if let Some(ran) = first(scenario, seeds, fired, sought, is_muted) {
-        return Some(ran);
-    }
-    // A user's check can rely on the written times. So it gets only the runs with a new violation.
-    let rejects_worse = |outcome: &Outcome| match sought {
-        Sought::Rejected(rejects) if fired.doubts.is_worse(outcome) => rejects(outcome),
-        _ => None,
-    };
-    let sought = sought.kind().map_or(Sought::Rejected(&rejects_worse), Sought::Violation);
-    // The runs with pauses at the end of the work show the moments for the second round.
-    for is_at_end in [true, false] {
-        for (later, range) in fired.doubts.take_later_pauses() {
-            fired.begin_range();
-            fired.doubts.follow(match is_at_end {
-                true => Pauses::AtEndOfWork(later.clone()),
-                false => Pauses::AtLastMoment,
-            });
-            let some =
-                if range.is_empty() { Seeds::Replay(range.start) } else { Seeds::Range(range) };
-            if let Some(ran) = first(&later, &some, fired, sought, is_muted) {
-                println!(
-                    "seed {}: {}, the lock fails.",
-                    ran.outcome.run.seed,
-                    later.moved_since(scenario)
-                );
-                show_if_replayed(&later, seeds, sought.kind());
-                return Some(ran);
-            }
+/// What a moment is under any seed.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Moment {
+    /// A turn, and a place in the list of events.
+    Event(u32, usize),
+    Message(Place),
+    /// No fault interrupts a task of the user, so one that is to stop a message begins before the task wakes.
+    BeforeTask(Place),
+}
+
+impl Moved {
+    /// Returns the variation of a scenario. `None` if it cannot have this event.
+    pub fn of(&self, scenario: &Scenario) -> Option<Scenario> {
+        match self.moment {
+            Moment::Event(..) => scenario.with_faults_at(self.seed, &self.faults),
+            _ => scenario.clone().with_longest_work().with_faults_at(self.seed, &self.faults),
         }
     }
-    None
+}
+
+/// The faults that move together, by their places in the scenario.
+pub type Group = Vec<usize>;
+
+/// Returns the groups for [`Fault::anytime`]: each fault alone, and then all together.
+pub fn in_each_seed(scenario: &Scenario) -> Vec<Group> {
+    groups(scenario, |it| it.timing == Timing::Anytime)
+}
+
+/// Returns the groups that have a fault without a moment.
+pub fn without_a_moment(scenario: &Scenario) -> Vec<Group> {
+    let mut all = groups(scenario, |it| it.has_no_moment() || it.timing == Timing::Anytime);
+    all.retain(|group| group.iter().any(|it| scenario.faults[*it].has_no_moment()));
+    all
+}
+
+fn groups(scenario: &Scenario, is_free: impl Fn(&Fault) -> bool) -> Vec<Group> {
+    let free =
+        Vec::from_iter((0..scenario.faults.len()).filter(|it| is_free(&scenario.faults[*it])));
+    let together = Some(&free[..]).filter(|it| it.len() > 1);
+    free.chunks(1).chain(together).map(<[usize]>::to_vec).collect()
+}
+
+/// Returns all moments of one seed.
+///
+/// # Errors
+///
+/// The run without these faults fails.
+pub fn all(scenario: &Scenario, seed: u64, groups: &[Group]) -> Result<Vec<Moved>, String> {
+    let (plan, mut all) = (scenario.written_plan(), Vec::new());
+    for group in groups {
+        let faults = Vec::from_iter(group.iter().map(|it| (*it, plan[*it].clone())));
+        all.extend(at_events(seed, &faults).chain(at_messages(scenario, seed, &faults)?));
+    }
+    Ok(all)
+}
+
+/// Returns each moment once, under one of the seeds that have it.
+///
+/// # Errors
+///
+/// A run without these faults fails. The error has its seed.
+pub fn spread(
+    scenario: &Scenario,
+    seeds: impl Iterator<Item = u64>,
+    groups: &[Group],
+) -> Result<Vec<Moved>, (u64, String)> {
+    let seeds = seeds.take((MOST_PROBES / groups.len().max(1)).clamp(1, MOST_SEEDS));
+    let (mut choices, mut probes) = (BTreeMap::<_, Vec<Moved>>::new(), 0);
+    for seed in seeds {
+        probes += groups.len();
+        for moved in all(scenario, seed, groups).map_err(|why| (seed, why))? {
+            let group = Vec::from_iter(moved.faults.iter().map(|it| it.0));
+            choices.entry((group.len(), group, moved.moment.clone())).or_default().push(moved);
+        }
+    }
+    let (moments, most) = (choices.len(), MOST_RUNS.saturating_sub(probes));
+    // Of too many moments, those at equal distances stay.
+    let stays = |number: usize| (number + 1) * most / moments > number * most / moments;
+    let kept = choices.into_values().enumerate().filter(|it| stays(it.0)).map(|it| it.1);
+    Ok(kept
+        .enumerate()
+        .map(|(number, mut seeds)| seeds.swap_remove(number % seeds.len()))
+        .collect())
+}
+
+fn at_events(seed: u64, faults: &[(usize, Fault)]) -> impl Iterator<Item = Moved> {
+    let events =
+        (1..=TURNS).flat_map(|nth| When::list().iter().enumerate().map(move |it| (nth, it)));
+    let events = events.filter(|(nth, (_, when))| **when != When::Start || *nth == 1);
+    events.map(move |(nth, (number, when))| {
+        let moved = |(place, fault): &(usize, Fault)| {
+            let action =
+                fault.action.renamed(|it| if it == REQUESTER { HOLDER } else { it }.to_owned());
+            (*place, Fault { action, ..fault.clone() }.nth(1).at(*when).nth(nth))
+        };
+        Moved {
+            seed,
+            faults: faults.iter().map(moved).collect(),
+            moment: Moment::Event(nth, number),
+        }
+    })
+}
+
+fn at_messages(
+    scenario: &Scenario,
+    seed: u64,
+    faults: &[(usize, Fault)],
+) -> Result<Vec<Moved>, String> {
+    let scenario = scenario.clone().with_longest_work();
+    let Some((_, first)) = faults.iter().min_by_key(|it| wait(&it.1)) else {
+        return Ok(Vec::new());
+    };
+    let calm = scenario.without_faults_at(seed, &Vec::from_iter(faults.iter().map(|it| it.0)));
+    let calm = logging::muted(true, || runs::run(&calm, seed))?;
+    // A fault that names the holder needs a moment that has one.
+    let names_holder =
+        |it: &&Fault| it.action.nodes().iter().any(|it| [HOLDER, REQUESTER].contains(it));
+    let leading = faults.iter().map(|it| &it.1).find(names_holder).unwrap_or(first);
+    let found = openings(&calm.run.history, scenario.opens_after(), &leading.action);
+    let mut all =
+        Vec::from_iter(found.iter().map(|it| (it.clone(), Moment::Message(it.place.clone()))));
+    if matches!(scenario.lock, Recipe::Own(_)) {
+        all.extend(found.into_iter().map(|mut it| {
+            it.at = it.at.saturating_sub(TASKS_TAKE);
+            let moment = Moment::BeforeTask(it.place.clone());
+            (it, moment)
+        }));
+    }
+    let moved = all.into_iter().map(|(opening, moment)| {
+        let place =
+            |(place, it): &(usize, Fault)| (*place, opening.place(it, wait(it) - wait(first)));
+        Moved { seed, faults: faults.iter().map(place).collect(), moment }
+    });
+    Ok(moved.collect())
+}
+
+/// Returns the time of [`Fault::after`].
+const fn wait(fault: &Fault) -> Duration {
+    match &fault.start {
+        Start::At(after) => *after,
+        Start::When(trigger) => trigger.after,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use fencepost_faults::Who;
+
+    use super::*;
+
+    const SECOND: Duration = Duration::from_secs(1);
+
+    fn pause() -> Fault {
+        Fault::pause(Who::Holder).lasting(SECOND)
+    }
+
+    #[test]
+    fn two_faults_move_alone_and_then_together_and_a_third_stays() {
+        let restart = Fault::restart(Who::Master).exactly();
+        let faults = [pause().anytime(), pause().after(2 * SECOND).anytime(), restart];
+        let sale = Scenario::redis().with_faults(faults).with_fixed_duration(None);
+        let (groups, written) = (in_each_seed(&sale), sale.written_plan());
+        assert_eq!(groups, [vec![0], vec![1], vec![0, 1]]);
+        for moved in all(&sale, 0, &groups).unwrap() {
+            let Some(Scenario { faults, .. }) = moved.of(&sale) else { continue };
+            let has_moved = |place| moved.faults.iter().any(|it| it.0 == place);
+            assert!((0..3).all(|it| has_moved(it) || faults[it] == written[it]));
+            assert!(moved.faults.len() == 1 || wait(&faults[1]) - wait(&faults[0]) == 2 * SECOND);
+        }
+    }
+
+    #[test]
+    fn only_a_fault_without_any_word_about_its_moment_is_spread() {
+        let named =
+            [pause().at(When::Acquired), pause().nth(2), pause().after(SECOND), pause().exactly()];
+        let sale =
+            Scenario::redis().with_faults(named.into_iter().chain([pause().anytime(), pause()]));
+        assert_eq!(without_a_moment(&sale), [vec![5], vec![4, 5]]);
+    }
+
+    #[test]
+    fn each_moment_of_any_seed_comes_once_and_each_seed_has_a_share() {
+        let sale = Scenario::redis().with_faults([pause()]).with_fixed_duration(None);
+        let moved = spread(&sale, 3..7, &[vec![0]]).unwrap();
+        let of_seeds = (3..7).flat_map(|seed| all(&sale, seed, &[vec![0]]).unwrap());
+        let moments = BTreeSet::from_iter(of_seeds.map(|it| it.moment));
+        assert!(moved.iter().map(|it| &it.moment).eq(&moments));
+        assert!(BTreeSet::from_iter(moved.iter().map(|it| it.seed)).into_iter().eq(3..7));
+    }
+
+    #[test]
+    fn many_faults_share_the_limit() {
+        let sale = Scenario::redis().with_faults(vec![Fault::restart(Who::Master); 9]);
+        let (sale, groups) = (sale.clone().with_fixed_duration(None), without_a_moment(&sale));
+        let moved = spread(&sale, 0..1, &groups).unwrap();
+        assert_eq!(moved.len() + groups.len(), MOST_RUNS);
+        let has_share =
+            |group: &Group| moved.iter().any(|it| it.faults.iter().map(|it| &it.0).eq(group));
+        assert!(groups.iter().all(has_share));
+    }
 }

@@ -1,6 +1,7 @@
 //! Refuses a claim before its first run, if no run could show the violation.
 
 use fencepost_faults::{Action, Fault, show};
+use fencepost_scenario::evidence::is_of_shop;
 
 use crate::judge::{Invariant, ViolationKind};
 use crate::scenario::Scenario;
@@ -10,12 +11,7 @@ pub fn proves_nothing(kind: ViolationKind, reason: &str) -> ! {
     panic!("the claim about `{kind}` proves nothing: {reason}")
 }
 
-/// Whether only the requests to the store can show this kind.
-pub const fn is_of_shop(kind: ViolationKind) -> bool {
-    matches!(kind, ViolationKind::Oversell | ViolationKind::StaleWrite | ViolationKind::TornRead)
-}
-
-/// Checks what every claim needs, and prints the settings that have no effect.
+/// Checks what every claim needs.
 #[track_caller]
 pub fn require(scenario: &Scenario, kind: ViolationKind) {
     let (title, lock) = (scenario.true_title(), &scenario.lock);
@@ -49,15 +45,12 @@ pub fn require(scenario: &Scenario, kind: ViolationKind) {
                 lock.as_str()
             )
         }
-        _ => {
-            scenario.warnings().iter().for_each(|warning| println!("warning: {warning}"));
-            return;
-        }
+        _ => return,
     };
     proves_nothing(kind, &format!("\"{title}\" {lacks}"));
 }
 
-/// Also refuses the claims that would pass for lack of a lock or a rival.
+/// Also refuses the claims that would pass for lack of a lock.
 #[track_caller]
 pub fn require_for_never(scenario: &Scenario, kind: ViolationKind) {
     use ViolationKind::{
@@ -72,11 +65,21 @@ pub fn require_for_never(scenario: &Scenario, kind: ViolationKind) {
         {
             "has no lock"
         }
-        TwoHolders | TooManyHolders if scenario.shop.buyers == 1 => "has only one client",
         TwoHolders if scenario.lock.permits() > 1 => "has a semaphore: claim `too-many-holders`",
         _ => return,
     };
     proves_nothing(kind, &format!("\"{}\" {lacks}", scenario.true_title()));
+}
+
+/// Says which settings of a test have no effect or cannot work. Its runs have not tested what it says.
+pub fn misplaced_settings(scenario: &Scenario) -> Option<String> {
+    let mut all = scenario.warnings();
+    // A built-in system keeps its servers beside a shop that needs none. A fault that hits them has its own rule.
+    all.retain(|it| it.key != "backend" || scenario.uses_servers());
+    let lines = String::from_iter(all.iter().map(|it| format!("\n  {it}")));
+    (!all.is_empty()).then(|| {
+        format!("these settings have no effect or cannot work. Change or remove them:{lines}")
+    })
 }
 
 /// Says why a late write does no harm, if its buyer waits for it and renews the lock meanwhile.

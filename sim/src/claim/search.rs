@@ -2,16 +2,17 @@
 
 use std::time::Duration;
 
-use fencepost_search::{Limits, Ran};
+use fencepost_search::Limits;
 use fencepost_subject::cases;
 use fencepost_subject::first_failure::first_failure;
 
-use super::doubts::Doubts;
-use super::evidence::Evidence;
 use super::failing::{self, Origin};
+use super::runs::{Ran, Sought};
+use super::short_work::ShortWork;
+use super::tally::Tally;
 use super::{Found, possible, progress, seeds};
 use crate::judge::ViolationKind;
-use crate::scenario::{Outcome, Recipe, Scenario};
+use crate::scenario::{Recipe, Scenario};
 
 /// The faults of a [`Search`]. The search also adds up the faults that have a limit. A limit of zero leaves its fault out.
 ///
@@ -83,21 +84,16 @@ impl Search {
     /// No run shows it, your own code panics, or the scenario has `faults` of its own.
     #[track_caller]
     pub fn must_find(self, kind: impl Into<ViolationKind>) -> Found {
-        let (kind, evidence) = (kind.into(), Evidence::default());
+        let kind = kind.into();
         possible::require(&self.scenario, kind);
-        let Some((scenario, outcome)) = self.first(kind, &evidence, None) else {
-            self.check_clocks(kind);
+        let tally = Tally::new(&self.scenario, Some(kind));
+        let Some(ran) = self.first(kind, &tally) else {
             let title = self.scenario.true_title();
             panic!(
-                "{kind} must be found, but the search of \"{title}\" does not show it in {evidence}"
+                "{kind} must be found, but the search of \"{title}\" does not show it in {tally}"
             );
         };
-        Found {
-            scenario: scenario.with_fixed_duration(None),
-            outcome,
-            kind,
-            origin: Origin::Search,
-        }
+        Found::of(ran, kind, Origin::Search)
     }
 
     /// Claims that no run shows the violation. Prints how many runs had two holders.
@@ -107,23 +103,55 @@ impl Search {
     /// * A run shows the violation, or your own code panics.
     /// * No run could have shown it, or a part of the search has no verdict.
     /// * The faults have clock steps, and your own lock sends the time of `SystemTime::now()`.
-    /// * The scenario has `faults` of its own.
+    /// * The scenario has `faults` of its own, or a setting without an effect.
     #[track_caller]
     pub fn must_never(self, kind: impl Into<ViolationKind>) {
-        let (kind, evidence) = (kind.into(), Evidence::default());
-        possible::require_for_never(&self.scenario, kind);
-        let doubts = Doubts::of_search(&self.scenario, kind);
-        if let Some((scenario, outcome)) = self.first(kind, &evidence, Some(&doubts)) {
-            failing::violation(&scenario, &outcome, kind, Origin::Search);
+        let (kind, scenario) = (kind.into(), &self.scenario);
+        possible::require_for_never(scenario, kind);
+        let tally = Tally::new(scenario, Some(kind));
+        if let Some(ran) = self.first(kind, &tally) {
+            failing::violation(&ran, kind, Origin::Search);
         }
-        if let Some(reason) = evidence.never_used(&self.scenario, kind) {
+        let untested = tally.judgement().untested().map(|it| tally.explain(it));
+        if let Some(reason) = untested.or_else(|| possible::misplaced_settings(scenario)) {
             possible::proves_nothing(kind, &reason);
         }
-        self.check_clocks(kind);
-        println!("\"{}\": no {kind} in {evidence}", self.scenario.true_title());
-        self.scenario.lost_settings().iter().for_each(|it| println!("{it}"));
-        if let Some(warning) = doubts.of_short_work() {
-            progress::say(&warning);
+        println!("\"{}\": no {kind} in {tally}", scenario.true_title());
+        scenario.lost_settings().iter().for_each(|it| println!("{it}"));
+        if let Some(variable) = seeds::variable_in_use() {
+            println!("A search chooses its own seeds, whatever {variable} says.");
+        }
+    }
+
+    #[track_caller]
+    fn first(&self, kind: ViolationKind, tally: &Tally<'_>) -> Option<Ran> {
+        let Self { scenario, faults } = self;
+        assert!(
+            scenario.faults.is_empty(),
+            "a search chooses its own faults, but \"{}\" has some: clear `Scenario::faults`, or use `sweep`",
+            scenario.true_title()
+        );
+        let short_work = ShortWork::new(scenario, Some(kind));
+        let note = |ran: &fencepost_search::Ran, of_run: &dyn Fn() -> Option<Scenario>| {
+            tally.add_searched(&ran.history, &ran.kinds);
+            if !ran.kinds.contains(&ViolationKind::TwoHolders) {
+                short_work.note(&ran.history, of_run);
+            }
+        };
+        let so_far = || format!("the search has made {} runs", tally.runs());
+        match progress::reporting(so_far, || first_failure(scenario, kind, &faults.0, &note)) {
+            Ok(Some((scenario, outcome))) => {
+                let ran = Ran::of(scenario, outcome, None);
+                if ran.outcome.verdict.first(Scenario::PANIC).is_some() {
+                    failing::violation(&ran, Scenario::PANIC, Origin::Search);
+                }
+                Some(ran)
+            }
+            Ok(None) => {
+                self.check_clocks(kind);
+                short_work.first_failure(Sought::Violation(kind), tally)
+            }
+            Err(reason) => possible::proves_nothing(kind, &reason),
         }
     }
 
@@ -131,46 +159,10 @@ impl Search {
     fn check_clocks(&self, kind: ViolationKind) {
         if matches!(self.scenario.lock, Recipe::Own(_))
             && self.faults.0.sizes.clock != Some(Duration::ZERO)
+            && let Some(reason) =
+                self.scenario.clone().but(|s| s.random_faults = None).why_clocks_are_untested(0)
         {
-            match self.scenario.clone().but(|s| s.random_faults = None).std_clock_warning(0) {
-                Ok(warning) => progress::say(&warning),
-                Err(reason) => possible::proves_nothing(kind, &reason),
-            }
-        }
-    }
-
-    #[track_caller]
-    fn first(
-        &self,
-        kind: ViolationKind,
-        evidence: &Evidence,
-        doubts: Option<&Doubts>,
-    ) -> Option<(Scenario, Outcome)> {
-        let Self { scenario, faults } = self;
-        assert!(
-            scenario.faults.is_empty(),
-            "a search chooses its own faults, but \"{}\" has some: clear `Scenario::faults`, or use `sweep`",
-            scenario.true_title()
-        );
-        if let Some(variable) = seeds::variable_in_use() {
-            progress::say(&format!(
-                "{variable} has no effect on a search, which chooses its own seeds"
-            ));
-        }
-        let note = |ran: &Ran, of_run: &dyn Fn() -> Option<Scenario>| {
-            evidence.note(&ran.history, &ran.kinds);
-            if let Some(doubts) = doubts.filter(|_| !ran.kinds.contains(&ViolationKind::TwoHolders))
-            {
-                doubts.note_escape(&ran.history, of_run);
-            }
-        };
-        let so_far = || format!("the search has made {} runs", evidence.runs());
-        match progress::reporting(so_far, || first_failure(scenario, kind, &faults.0, &note)) {
-            Ok(Some((scenario, outcome))) if outcome.verdict.first(Scenario::PANIC).is_some() => {
-                failing::violation(&scenario, &outcome, Scenario::PANIC, Origin::Search)
-            }
-            Ok(first) => first,
-            Err(reason) => possible::proves_nothing(kind, &reason),
+            possible::proves_nothing(kind, &reason);
         }
     }
 }

@@ -12,7 +12,7 @@ use crate::judge::{Breach, Invariant, Moment};
 use crate::scenario::Recipe;
 
 fn race() -> Scenario {
-    Scenario::default().but(|s| {
+    Scenario::default().with_faults([]).but(|s| {
         s.title = "The race".to_owned();
         s.lock = Recipe::None;
         s.shop.stock = 10;

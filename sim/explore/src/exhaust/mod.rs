@@ -36,7 +36,7 @@ use std::ops::ControlFlow;
 use std::time::Duration;
 
 use fencepost_faults::{Fault, FaultKind, Plan, Start};
-use fencepost_scenario::scenario::{Failure, Scenario};
+use fencepost_scenario::scenario::{Failure, Scenario, delays_beyond};
 use fencepost_world::SimTime;
 use fencepost_world::history::{Event, Record};
 use fencepost_world::judge::{Level, ViolationKind};
@@ -45,7 +45,7 @@ use serde::Serialize;
 use self::placement::places;
 pub use self::text::text;
 pub use self::text::text_for_terminal;
-use crate::hunt::{AnotherHunt, Hunt, HuntError, HuntReport, Shard};
+use crate::hunt::{AnotherHunt, Hunt, HuntError, HuntReport, Shard, Untested};
 
 /// A scenario and every placement of faults in it.
 #[derive(Clone, Debug)]
@@ -247,9 +247,11 @@ impl Exhaust {
         let run = |number| self.scenario(number).run(seed);
         let mut counts = self.hunt.carry_out(run, progress)?;
         // The pause that outlasts the lease has to end within the run.
-        let is_too_long = |fault| crate::hunt::delays_beyond(fault, self.scenario.duration);
+        let is_too_long = |fault| delays_beyond(fault, self.scenario.duration);
         if self.scenario.granted_lease().is_some() && self.candidates.iter().any(is_too_long) {
-            counts.evidence.iter_mut().for_each(|evidence| evidence.seeds_long_enough = 0);
+            for evidence in counts.evidence.iter_mut().filter(|it| it.is_tested) {
+                (evidence.is_tested, evidence.untested) = (false, Some(Untested::TooShort));
+            }
         }
         let first = counts.first.iter().map(|(kind, number)| (*kind, self.placed(*number)));
         Ok(ExhaustReport {

@@ -9,9 +9,9 @@ use fencepost_world::Digest;
 use fencepost_world::judge::ViolationKind;
 
 use super::digest::of_run;
-use super::evidence::Evidence;
 use super::report::{FailedSeed, HuntReport};
 use super::waits::HuntWaits;
+use fencepost_scenario::evidence::{Evidence, Question};
 
 /// The result of one run, kept until it is counted.
 #[derive(Debug, Default)]
@@ -57,6 +57,7 @@ impl Seen {
         for fault in &outcome.run.faults {
             *faults.entry(fault.fault.kind()).or_default() |= fault.fired;
         }
+        let gap = scenario.gap(outcome, Question::Anything);
         Self {
             violations: outcome.verdict.kinds(),
             failure: None,
@@ -65,7 +66,7 @@ impl Seen {
             messages: outcome.run.history.delivered(),
             events: outcome.run.events,
             waits: HuntWaits::of(seed, &outcome.verdict.waits),
-            evidence: Evidence::of(scenario, outcome),
+            evidence: Evidence::of(&outcome.verdict.books, gap.as_ref()),
             digest: of_run(seed, outcome.run.history.digest()),
         }
     }

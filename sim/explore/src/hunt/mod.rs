@@ -52,7 +52,7 @@ use fencepost_scenario::scenario::{Failure, Outcome, Scenario};
 use fencepost_timeline::evidence;
 use rayon::{ThreadPool, ThreadPoolBuilder};
 
-pub(crate) use self::evidence::{delays_beyond, good_news};
+pub(crate) use self::evidence::good_news;
 pub use self::evidence::{level_of, untested_by};
 pub use self::identity::Difference;
 use self::identity::join;

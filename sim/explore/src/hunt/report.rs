@@ -14,13 +14,13 @@ use fencepost_world::judge::{Level, ViolationKind};
 use fencepost_world::{Digest, LimitReached, RunError};
 use serde::{Deserialize, Serialize, Serializer};
 
-use super::evidence::Evidence;
 use super::identity::scenario_digest;
 use super::ledger::Seen;
 use super::shard::Part;
 use super::shrunk::ShrunkRun;
 use super::stories::Stories;
 use super::waits::HuntWaits;
+use fencepost_scenario::evidence::Evidence;
 
 /// The highest number of failures that a report keeps: those of the lowest seeds. It only counts
 /// the others.
@@ -212,7 +212,7 @@ impl HuntReport {
             digest: Some(Digest(0)),
             expected: scenario.expect.clone(),
             warnings: scenario.misplaced_settings(),
-            evidence: Some(Evidence::before(scenario)),
+            evidence: Some(Evidence::default()),
         }
     }
 
@@ -256,7 +256,7 @@ impl HuntReport {
 
     /// Whether the runs show that nothing worse than an overlap happens.
     pub fn overlaps_at_most(&self) -> bool {
-        let is_tested = self.evidence.is_some_and(|evidence| evidence.untested(None).is_none());
+        let is_tested = self.evidence.is_some_and(|evidence| evidence.is_tested);
         matches!(self.level(), Level::Holds | Level::Overlaps)
             && is_tested
             && self.failed_seeds == 0

@@ -283,7 +283,7 @@ fn rich() -> (HuntReport, Pace) {
                 Seen { failure: fail("no lock", at), ..Seen::default() }
             }
             _ => Seen {
-                evidence: super::evidence::Evidence::default(),
+                evidence: Default::default(),
                 violations: match seed {
                     42 => [TwoHolders, Oversell].into(),
                     _ if seed % 3 == 0 => [TwoHolders].into(),

@@ -225,7 +225,7 @@ impl HuntReport {
     /// Returns the findings with what they meant for the data, if they are only overlaps.
     pub(crate) fn with_news(&self, found: &str) -> String {
         let evidence = self.evidence.filter(|_| self.level() == Level::Overlaps);
-        match evidence.map(|evidence| (evidence, evidence.untested(None))) {
+        match evidence.map(|evidence| (evidence, evidence.untested)) {
             Some((
                 _,
                 Some(why @ (Untested::NothingSold | Untested::TooShort | Untested::Blocked)),

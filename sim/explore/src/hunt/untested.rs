@@ -1,6 +1,7 @@
 //! The verdict of a hunt that found nothing, and could not have found a failure.
 
-pub use fencepost_timeline::evidence::Untested;
+use fencepost_scenario::evidence::Evidence;
+pub use fencepost_scenario::evidence::Untested;
 
 use super::report::HuntReport;
 
@@ -20,19 +21,11 @@ impl HuntReport {
     /// # Ok::<(), fencepost_explore::hunt::HuntError>(())
     /// ```
     pub fn untested(&self) -> Option<Untested> {
-        if self.seeds == 0 || self.has_findings() {
-            return None;
-        }
-        let idle = match self.faults.is_empty() {
-            true => Some(Untested::NoFaultTried),
-            false => {
-                self.faults.values().all(|runs| runs.fired == 0).then_some(Untested::NoFaultFired)
-            }
-        };
-        match self.evidence {
-            Some(evidence) => evidence.untested(idle),
-            None => idle.or(Some(Untested::SalesNotCounted)),
-        }
+        let uncounted =
+            Evidence { untested: Some(Untested::SalesNotCounted), ..Evidence::default() };
+        let faults = self.faults.values().map(|runs| (runs.planned, runs.fired));
+        let judgement = self.evidence.unwrap_or(uncounted).judge(self.has_findings(), faults);
+        judgement.untested().filter(|_| self.seeds > 0)
     }
 }
 

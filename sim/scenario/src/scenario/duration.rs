@@ -79,7 +79,7 @@ impl Scenario {
     }
 
     /// Returns the time for the faults in a row, a new master, two leases, and a turn of each buyer.
-    fn needed_time(&self) -> Duration {
+    pub(super) fn needed_time(&self) -> Duration {
         let lease = self.granted_lease().unwrap_or_default();
         // An old master goes on granting the lock until the servers have settled again.
         let failover =

@@ -33,7 +33,8 @@ impl Scenario {
     /// # Ok::<(), fencepost::scenario::Failure>(())
     /// ```
     #[must_use]
-    pub fn under(self, kinds: &[FaultKind], max: u32) -> Self {
+    pub fn under(mut self, kinds: &[FaultKind], max: u32) -> Self {
+        self.notes.has_chosen_faults = true;
         let kinds = if kinds.is_empty() { self.stage().kinds() } else { kinds.to_vec() };
         self.but(|s| _ = s.draw_faults(kinds, max))
     }
@@ -43,16 +44,16 @@ impl Scenario {
     /// A second call replaces the faults of the first, and an assertion then says so.
     #[must_use]
     pub fn with_faults(mut self, faults: impl IntoIterator<Item = Fault>) -> Self {
-        let earlier = std::mem::replace(&mut self.faults, faults.into_iter().collect());
-        self.notes.replaced_faults.extend(earlier.iter().map(Fault::without_timing));
-        self.random_faults = None;
+        self.notes.replaced_faults.extend(self.written_plan());
+        self.notes.has_chosen_faults = true;
+        (self.faults, self.random_faults) = (faults.into_iter().collect(), None);
         self.with_enough_time()
     }
 
     /// Returns the scenario's own faults, each at its written moment.
     #[doc(hidden)]
     pub fn written_plan(&self) -> Plan {
-        self.faults.iter().map(Fault::without_timing).collect()
+        self.faults.iter().map(|it| self.fitted(it)).collect()
     }
 
     /// Whether a run can have any fault.
@@ -192,17 +193,17 @@ impl Scenario {
         kinds
     }
 
-    /// The kinds that are named for the draw, but cannot hit the group that it is limited to.
+    /// The kinds that are named for the draw, but have no target, or none in the group that the draw is limited to.
     pub(super) fn misplaced_kinds(&self) -> Option<Warning> {
         let random = self.random_faults.as_ref()?;
-        let on = random.on?;
-        let possible = self.stage().kinds_on(on);
+        let (key, targets, possible) = match random.on {
+            Some(on) => ("random_faults.on", on.as_str(), self.stage().kinds_on(on)),
+            None => ("random_faults.kinds", "a node of this scenario", self.stage().kinds()),
+        };
         let others = random.kinds.iter().filter(|kind| !possible.contains(kind));
         let others: Vec<String> = others.map(|kind| format!("`{kind}`")).collect();
-        let on = on.as_str();
-        (!others.is_empty()).then(|| {
-            Warning::new("random_faults.on", format!("{} cannot hit {on}", others.join(", ")))
-        })
+        (!others.is_empty())
+            .then(|| Warning::new(key, format!("{} cannot hit {targets}", others.join(", "))))
     }
 
     /// The messages that faults wait for, although no message has that name.

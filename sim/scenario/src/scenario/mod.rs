@@ -8,6 +8,8 @@ mod endless;
 mod faults;
 mod file;
 mod first;
+mod fitted;
+mod gaps;
 mod later_pauses;
 mod moved;
 mod network;
@@ -17,6 +19,7 @@ mod redis_stock;
 mod reference;
 mod release;
 mod render;
+mod room;
 mod short_work;
 mod std_clock;
 mod systems;
@@ -46,6 +49,7 @@ pub use self::diagnostic::{InvalidScenario, Located, ScenarioError};
 use self::duration::Length;
 pub use self::file::MAX_FILE_BYTES;
 pub use self::first::{SCHEMA_FILE, first};
+pub use self::gaps::delays_beyond;
 pub use self::network::{LinkSettings, NetworkSettings};
 pub use self::outcome::Outcome;
 pub use self::reference::{reference, schema};
@@ -169,8 +173,7 @@ impl Shop {
 
 impl Default for Scenario {
     /// Two buyers, one item, one Redis, the recipe `set-nx`, no faults, and 60 s of simulated
-    /// time. This shop is sold out within milliseconds, so few faults can do harm. Test a lock in the busy shop of
-    /// [`Scenario::redis`].
+    /// time. This shop is sold out within milliseconds, so a sweep also tries it with more items and random faults.
     fn default() -> Self {
         let duration = Duration::from_secs(60);
         Self {

@@ -1,4 +1,4 @@
-//! The variations of a scenario in which the faults of [`Fault::anytime`] begin at other moments.
+//! The variations of a scenario in which written faults begin at other moments.
 
 use std::time::Duration;
 

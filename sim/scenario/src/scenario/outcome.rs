@@ -1,6 +1,5 @@
 //! What a test can ask about one run.
 
-use std::cell::RefCell;
 use std::fmt;
 use std::num::NonZeroU64;
 use std::ops::Range;
@@ -8,19 +7,14 @@ use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 use std::time::Duration;
 
-use fencepost_core::note::Note;
-use fencepost_faults::{Action, Plan, Timing, show};
+use fencepost_faults::{Plan, show};
 
 use super::Scenario;
+use crate::evidence::{Evidence, Question, Untested};
 use crate::judge::{Verdict, ViolationKind, holds};
-use crate::quiet::{is_in_claim, say_for};
+use crate::quiet::is_in_claim;
+use crate::world::Run;
 use crate::world::history::RecordId;
-use crate::world::{FaultOutcome, Run};
-
-thread_local! {
-    /// The scenario of the last warning. A loop over seeds needs only one.
-    static WARNED: RefCell<Option<Scenario>> = const { RefCell::new(None) };
-}
 
 /// A run and the judge's verdict on it.
 ///
@@ -47,10 +41,8 @@ pub struct Outcome {
     pub(super) declared: usize,
     /// Where a continuation leaves the run of its seed, and its number.
     pub(super) fork: Option<(RecordId, NonZeroU64)>,
-    /// The scenario, if it has faults of its own. Nothing changes it, so a panic cannot leave it broken.
+    /// The scenario, for [`Outcome::oversold`]. Nothing changes it, so a panic cannot leave it broken.
     pub(super) scenario: Option<Arc<AssertUnwindSafe<Scenario>>>,
-    /// Whether a sweep has chosen the moment of a fault. Some moments are harmless, and that is no mistake of the test.
-    pub(super) is_moved: bool,
 }
 
 impl Outcome {
@@ -58,14 +50,7 @@ impl Outcome {
     #[doc(hidden)]
     pub fn of(run: Run, verdict: Verdict) -> Self {
         let plan = run.faults.iter().map(|outcome| outcome.fault.clone()).collect();
-        Self { plan, run, verdict, declared: 0, fork: None, scenario: None, is_moved: false }
-    }
-
-    /// Marks a run in which a sweep has chosen the moment of a fault.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn moved(self) -> Self {
-        Self { is_moved: true, ..self }
+        Self { plan, run, verdict, declared: 0, fork: None, scenario: None }
     }
 
     /// Returns this run as the longer form of another one, whose random faults it has as its own.
@@ -80,39 +65,55 @@ impl Outcome {
     }
 
     pub(super) fn with_scenario(self, scenario: &Scenario) -> Self {
-        Self {
-            scenario: (self.declared > 0).then(|| Arc::new(AssertUnwindSafe(scenario.clone()))),
-            ..self
-        }
+        Self { scenario: Some(Arc::new(AssertUnwindSafe(scenario.clone()))), ..self }
     }
 
-    /// Returns the number of items that the shop has sold more than once. A 0 comes with a warning on standard
-    /// error if only the short work saved the lock from the scenario's own faults.
+    /// Returns the number of items that the shop has sold more than once.
     ///
     /// # Panics
     ///
-    /// The number is 0, and the run could not have shown an oversale: it has ended
-    /// before the first stale write, it has sold nothing, or one of the scenario's own faults could do nothing.
-    /// It also panics if one of its own pauses would oversell later in the work, or if a longer run would.
-    /// `verdict.books.oversold()` has the number without this check.
+    /// The number is 0, and the run could not have shown an oversale, for example because one of the scenario's own
+    /// faults never began. It also panics if the run was lucky: it would oversell with a pause later in the work, with
+    /// a longer duration, or with longer work than that of a built-in system.
+    ///
+    /// It never panics in the check of `must_hold`, because that assertion judges all its runs together.
+    /// `verdict.books.oversold()` has the number without a check.
     #[must_use]
     #[track_caller]
     pub fn oversold(&self) -> u64 {
-        let books = &self.verdict.books;
-        if books.oversold() == 0
-            && !self.is_moved
-            && let Some(reason) = self.why_zero_says_nothing().or_else(|| self.try_variations())
+        let oversold = self.verdict.books.oversold();
+        if oversold == 0
+            && !is_in_claim()
+            && let Some(scenario) = &self.scenario
+            && let Some(reason) = self.why_zero_says_nothing(scenario)
         {
             panic!("the oversale of seed {} is not judged: {reason}", self.run.seed);
         }
-        books.oversold()
+        oversold
     }
 
-    /// Returns why similar runs contradict a 0, and prints the lesser doubts.
-    fn try_variations(&self) -> Option<String> {
-        // A claim tries these runs itself.
-        let scenario = &self.scenario.as_ref().filter(|_| !is_in_claim())?.0;
+    fn why_zero_says_nothing(&self, scenario: &Scenario) -> Option<String> {
+        let mut gap = scenario.gap(self, Question::About(ViolationKind::Oversell));
+        if self.declared == 0 {
+            // One seed of many may draw harmless faults. It still has to sell, and to await a stale write.
+            gap.take_if(|it| it.reason != Untested::NothingSold && it.reason < Untested::TooShort);
+        }
+        let judgement = Evidence::of(&self.verdict.books, gap.as_ref()).judge(false, []);
+        let of_gap = judgement.untested().and(gap).map(|it| match it.reason {
+            Untested::CannotShow if !it.hides_failure => {
+                format!("{}. A `sweep` waits for that write, if each fault has an end", it.detail)
+            }
+            _ => it.detail,
+        });
+        of_gap.or_else(|| self.why_lucky(scenario))
+    }
+
+    /// Returns how a similar run contradicts a 0.
+    fn why_lucky(&self, scenario: &Scenario) -> Option<String> {
         let (seed, kind) = (self.run.seed, ViolationKind::Oversell);
+        if self.declared == 0 {
+            return None;
+        }
         if let Some(duration) = scenario.duration_that_shows(self, kind) {
             return Some(format!(
                 "the run ends too soon. With a `duration` of {}, it oversells",
@@ -125,62 +126,15 @@ impl Outcome {
                 later.moved_since(scenario)
             ));
         }
-        let of_clock =
-            scenario.sets_own_clock(&self.run.faults).then(|| scenario.std_clock_warning(seed));
-        if let Some(Err(reason)) = of_clock {
+        if scenario.sets_own_clock(&self.run.faults)
+            && let Some(reason) = scenario.why_clocks_are_untested(seed)
+        {
             return Some(reason);
         }
-        if WARNED.with_borrow(|it| it.as_ref() != Some(scenario)) {
-            let escape = scenario.escape(&self.run.history, kind);
-            let of_work = escape.and_then(|it| scenario.short_work_warning(seed, &it, kind));
-            let of_moment = scenario.faults.iter().find(|it| it.timing == Timing::Anytime).map(|it| {
-                format!("warning: `run` has `{it}` only at this moment. `.anytime()` needs a `sweep`.")
-            });
-            for warning in of_clock.into_iter().flatten().chain(of_work).chain(of_moment) {
-                say_for(&std::thread::current(), &warning);
-                WARNED.set(Some(scenario.clone()));
-            }
-        }
-        None
-    }
-
-    fn why_zero_says_nothing(&self) -> Option<String> {
-        let books = &self.verdict.books;
-        if books.sold == 0 && books.fenced_off > 0 {
-            let why = crate::story::why_tokens_were_refused(&self.run.history)
-                .unwrap_or("A lock without a token needs `TokenFrom::Store`");
-            return Some(format!("the store refused every order. {why}"));
-        }
-        let mut declared = self.run.faults.iter().take(self.declared);
-        let in_vain =
-            declared.find_map(|it| Some(format!("`{}` {}", it.fault, self.why_in_vain(it)?)));
-        let unsold = || (books.sold == 0).then(|| "no client bought anything".to_owned());
-        in_vain.or_else(unsold).or_else(|| {
-            let reason = self.verdict.why_untested(ViolationKind::Oversell)?;
-            Some(format!("{reason}. A `sweep` waits for that write, if each fault has an end"))
-        })
-    }
-
-    fn why_in_vain(&self, fault: &FaultOutcome) -> Option<&'static str> {
-        let Some(began) = fault.began_at else {
-            return Some("never began. Its event did not come, or no node had that role then");
-        };
-        if self.is_failed_failover(fault) {
-            return Some("promoted no replica");
-        }
-        let mut later = self.run.history.notes().filter(|it| it.1.at >= began);
-        let sells_later =
-            later.any(|it| matches!(it.2, Note::WriteTaken { .. } | Note::StockWritten { .. }));
-        (self.verdict.books.remaining == 0 && !sells_later)
-            .then_some("began after the shop had sold out")
-    }
-
-    /// Whether a Sentinel got the command for a failover in vain, for example because it knew no replica.
-    #[doc(hidden)]
-    pub fn is_failed_failover(&self, fault: &FaultOutcome) -> bool {
-        let mut later = self.run.history.notes().filter(|it| Some(it.1.at) >= fault.began_at);
-        matches!(&fault.fault.action, Action::Failover { node } if node.starts_with("sentinel-"))
-            && later.all(|it| *it.2 != Note::Promoted)
+        let escape = scenario.escape(&self.run.history, kind)?;
+        let needs_faults = |it: &Scenario| !it.clone().with_faults([]).shows(seed, kind);
+        let mut longer = scenario.with_longer_work(seed, &escape).into_iter();
+        longer.find(|it| it.shows(seed, kind) && needs_faults(it)).map(|it| escape.explain(&it))
     }
 
     /// Returns who believed that it held the lock, and from when to when, in the order of the grants.

@@ -25,7 +25,8 @@ pub struct Escape {
 }
 
 impl Scenario {
-    /// Returns the narrowest escape of a run, if longer work could show this kind.
+    /// Returns the narrowest escape of a run, if longer work could show this kind. A test that has set its own
+    /// work has none.
     #[doc(hidden)]
     pub fn escape(&self, history: &History, kind: ViolationKind) -> Option<Escape> {
         let can_show = match kind {
@@ -33,7 +34,7 @@ impl Scenario {
             ViolationKind::Oversell | ViolationKind::StaleWrite => !self.store_issues_tokens(),
             _ => false,
         };
-        if !can_show || !self.uses_shop() {
+        if !can_show || !self.uses_shop() || self.has_own_work() {
             return None;
         }
         let (fault, _) =
@@ -74,29 +75,28 @@ impl Scenario {
         finished.filter_map(escape).min()
     }
 
-    /// Returns a warning if longer work shows the violation under the faults of this seed, and not without them.
+    /// Returns the scenarios with the faults of a seed, and with work that may outlast the next grant.
     #[doc(hidden)]
-    pub fn short_work_warning(
-        &self,
-        seed: u64,
-        escape: &Escape,
-        kind: ViolationKind,
-    ) -> Option<String> {
-        let with = |work| {
-            self.clone().with_fixed_duration(None).with_faults(self.plan(seed)).with_work(work)
-        };
+    pub fn with_longer_work(&self, seed: u64, escape: &Escape) -> Vec<Self> {
         let longest = self.shop.lock_use.hold.unwrap_or(self.shop.buyer.work).1;
+        let same_faults = self.clone().with_fixed_duration(None).with_faults(self.plan(seed));
         // Other work shifts the retries of the clients, so the rival may come later.
-        let mut tried = [escape.work, escape.work + Duration::from_secs(1)].into_iter();
-        let work = tried.find(|it| *it > longest && with(*it).shows(seed, kind))?;
-        (!with(work).with_faults([]).shows(seed, kind)).then(|| {
-            format!(
-                "warning: only the short work saved the lock. Under seed {seed}, {}. \
-                 Work of {} shows `{kind}`: try `with_work(Duration::from_millis({}))`.",
-                escape.in_words,
-                show(work),
-                work.as_millis()
-            )
-        })
+        let works = [escape.work, escape.work + Duration::from_secs(1)].into_iter();
+        works.filter(|it| *it > longest).map(|it| same_faults.clone().with_work(it)).collect()
+    }
+}
+
+impl Escape {
+    /// Explains the failure of one of [`Scenario::with_longer_work`].
+    pub fn explain(&self, longer: &Scenario) -> String {
+        let work = longer.shop.lock_use.hold.unwrap_or_default().1;
+        format!(
+            "the servers lost a held lock, and only the short work saved the run: {}. \
+             It fails with work of {}, as after `with_work(Duration::from_millis({}))`. \
+             If your work is always shorter, set its time with `with_work`",
+            self.in_words,
+            show(work),
+            work.as_millis()
+        )
     }
 }

@@ -24,13 +24,10 @@ impl Scenario {
         matches!(self.lock, Recipe::Own(_)) && faults.iter().any(is_of_client)
     }
 
-    /// Returns the warning for a test that changes the clocks of the user's own lock.
-    ///
-    /// # Errors
-    ///
-    /// The run of this seed depends on `SystemTime::now()`, so the test proves nothing.
+    /// Returns why a test that changes the clocks of the user's own lock proves nothing, if the run of this seed
+    /// depends on `SystemTime::now()`.
     #[doc(hidden)]
-    pub fn std_clock_warning(&self, seed: u64) -> Result<String, String> {
+    pub fn why_clocks_are_untested(&self, seed: u64) -> Option<String> {
         let digest = |ahead| {
             let run = || {
                 let (mut world, _) = self.world(seed)?;
@@ -41,15 +38,11 @@ impl Scenario {
         };
         let usual = digest(Duration::ZERO);
         // A lock that no seed repeats differs in any case.
-        if usual != digest(OTHER_DATE) && usual == digest(Duration::ZERO) {
-            return Err(format!(
+        (usual != digest(OTHER_DATE) && usual == digest(Duration::ZERO)).then(|| {
+            format!(
                 "it has not tested the clients' clocks. Your lock reads `SystemTime::now()`, which no fault can \
                  change under madsim. {ADVICE}, or leave the clock faults out"
-            ));
-        }
-        Ok(format!(
-            "warning: if your lock reads `SystemTime::now()` or `Instant::now()`, this has not tested the clients' \
-             clocks. {ADVICE}."
-        ))
+            )
+        })
     }
 }

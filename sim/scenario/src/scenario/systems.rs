@@ -155,16 +155,20 @@ impl Scenario {
     /// The work is your own code.
     #[must_use]
     #[track_caller]
-    pub fn with_work(self, work: Duration) -> Self {
+    pub fn with_work(mut self, work: Duration) -> Self {
         assert!(
             self.uses_shop(),
             "`with_work` cannot change the work of `own::worker`: set the time in its code"
         );
+        self.notes.preset_work = None;
         self.but(|s| s.shop.lock_use.hold = Some((work, work))).with_enough_time()
     }
 
     fn system(text: &str) -> Self {
-        let system = Self::from_toml("system.toml", text);
-        system.expect("the tests read each of these files").with_title_of_lock()
+        let mut system =
+            Self::from_toml("system.toml", text).expect("the tests read each of these files");
+        system.notes.has_chosen_faults = true;
+        system.notes.preset_work = system.shop.lock_use.hold;
+        system.with_title_of_lock()
     }
 }

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use fencepost_faults::{Plan, Timing, show};
+use fencepost_faults::{Plan, show};
 
-use super::{Backend, Recipe, Scenario};
+use super::{Backend, Recipe, Scenario, Shop};
 
 #[derive(Clone, Debug, Default, Eq)]
 pub(super) struct TestNotes {
@@ -14,6 +14,10 @@ pub(super) struct TestNotes {
     /// A lease that [`Scenario::with_lock`] could not keep.
     pub refused_lease: Option<Duration>,
     pub seeks_stuck_lock: bool,
+    /// Whether a call or a built-in system has set the faults, if only to none.
+    pub has_chosen_faults: bool,
+    /// The work that fencepost has chosen, unless a call has set another.
+    pub preset_work: Option<(Duration, Duration)>,
 }
 
 /// A scenario equals the one that is read from its file.
@@ -71,20 +75,15 @@ impl Scenario {
         dropped.into_iter().chain(lease).collect()
     }
 
-    /// Returns a sentence for each way in which a sweep has tested less than its author may think.
+    /// Whether the author has set the time of the work, in a call, a field or a file.
     #[doc(hidden)]
-    pub fn remarks(&self) -> Vec<String> {
-        let written = self.faults.iter().filter(|it| it.timing == Timing::Written);
-        let written = written.map(|it| {
-            let or_later = match self.may_move_later(it) {
-                true => " and, if the client held the lock then, later in that hold",
-                false => "",
-            };
-            format!(
-                "`{it}` was tried only at this moment{or_later}. `.anytime()` tries the others."
-            )
-        });
-        let calm = (!self.has_faults()).then(|| "No run had a fault.".to_owned());
-        self.lost_settings().into_iter().chain(written).chain(calm).collect()
+    pub fn has_own_work(&self) -> bool {
+        self.shop.lock_use.hold != self.notes.preset_work
+            || self.shop.buyer.work != Shop::default().buyer.work
+    }
+
+    /// Whether a scenario without faults is meant to have none.
+    pub(super) const fn is_calm_on_purpose(&self) -> bool {
+        self.notes.has_chosen_faults || self.expect.is_some()
     }
 }

@@ -173,8 +173,13 @@ impl Scenario {
         let LockUse { try_for, without_lock, commit, second_lock, conversion, job, .. } =
             &self.shop.lock_use;
         let (recipe, mut misplaced) = (self.lock.as_str(), Vec::new());
-        if matches!(self.lock, Recipe::Own(_)) && self.shop.lock_use != self.lock_use_of_own_code()
-        {
+        if matches!(self.lock, Recipe::Own(_)) {
+            let mut used = self.lock_use_of_own_code();
+            // The work of a built-in system is no setting of the user.
+            used.hold = used.hold.or(self.shop.lock_use.hold.filter(|_| !self.has_own_work()));
+            if self.shop.lock_use == used {
+                return misplaced;
+            }
             let why = "your own code decides when it runs, how long it tries and when it commits";
             let keys = match self.uses_shop() {
                 true => "try_for, without_lock, commit, job",

@@ -12,11 +12,11 @@ use fencepost_core::lean::Order as _;
 use fencepost_scenario::seeds::show_range;
 use fencepost_world::Digest;
 
-use super::evidence::Evidence;
 use super::identity::{Difference, join};
 use super::report::{HuntReport, MAX_FAILURES};
 use super::stories::Stories;
 use super::waits::HuntWaits;
+use fencepost_scenario::evidence::Evidence;
 
 /// The reasons why reports cannot be merged. Errors use the names that the caller gave to the
 /// reports.

@@ -1,6 +1,8 @@
 //! Reads reports that [`json`](super::json()) has written. A report that was cut short or changed
 //! by hand is refused, because its numbers do not fit together.
 
+mod evidence;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::time::Duration;
@@ -10,7 +12,7 @@ use fencepost_world::Digest;
 use fencepost_world::judge::ViolationKind;
 use serde::Deserialize;
 
-use super::evidence::Evidence;
+use self::evidence::StoredEvidence;
 use super::report::{FailedSeed, FaultRuns, HuntReport, MAX_FAILURES, NANOS_PER_MILLI};
 use super::shard::{Part, Shard};
 use super::shrunk::ShrunkRun;
@@ -59,7 +61,7 @@ struct Stored {
     expected: Option<Vec<String>>,
     #[serde(default)]
     warnings: Vec<String>,
-    evidence: Option<Evidence>,
+    evidence: Option<StoredEvidence>,
 }
 
 #[derive(Deserialize)]
@@ -171,6 +173,8 @@ impl TryFrom<Stored> for HuntReport {
         if stored.simulated_rest_ns >= NANOS_PER_MILLI {
             return Err("`simulated_rest_ns` is a millisecond or more".to_owned());
         }
+        let evidence =
+            stored.evidence.map(|it| it.read(&stored.faults, stored.violating_seeds > 0));
         Ok(Self {
             scenario: stored.scenario,
             scenario_digest: digest(&stored.scenario_digest, "scenario_digest")?,
@@ -196,7 +200,7 @@ impl TryFrom<Stored> for HuntReport {
             digest: stored.digest.map(|text| digest(&text, "digest")).transpose()?,
             expected: expected.transpose()?,
             warnings: stored.warnings,
-            evidence: stored.evidence,
+            evidence,
         })
     }
 }

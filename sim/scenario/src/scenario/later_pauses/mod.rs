@@ -6,7 +6,7 @@
 //! That run shows two more bad moments. A renewed lease is oldest just before a renewal. And a client that checks its
 //! lock before it writes is helpless between the check and the write.
 //!
-//! [`Fault::anytime`] needs none of these rules, because it tries each kind of message. So add no rule here.
+//! These rules serve a pause whose moment the test names. Other faults come at each kind of message, so add no rule here.
 
 mod after_check;
 mod before_renewal;
@@ -29,7 +29,7 @@ const LEAST_WORK: Duration = Duration::from_millis(10);
 impl Scenario {
     /// Whether a fault is a pause of a client or of the store that a sweep may move. A suspended machine stops its
     /// timers too, so its work and its pause add up at any moment.
-    pub(super) fn may_move_later(&self, fault: &Fault) -> bool {
+    fn may_move_later(&self, fault: &Fault) -> bool {
         let is_server = |node: &str| {
             node == fencepost_faults::MASTER
                 || self
@@ -48,7 +48,7 @@ impl Scenario {
         [self.with_pauses_before_renewals(written, outcome), self.with_pauses_after_check(outcome)]
     }
 
-    fn is_store(&self, node: &str) -> bool {
+    pub(super) fn is_store(&self, node: &str) -> bool {
         self.nodes().iter().any(|it| it.0 == node && it.1 == Role::Store)
     }
 

@@ -164,7 +164,7 @@ impl Scenario {
         text += &self.load.as_ref().map(write_load).unwrap_or_default();
         text += &write_network(&self.network);
         if !self.faults.is_empty() {
-            text += &format!("\n{}", plan_to_toml(&self.faults));
+            text += &format!("\n{}", plan_to_toml(&self.written_plan()));
         }
         text += &self.random_faults.as_ref().map(write_random_faults).unwrap_or_default();
         text += &write_limits(self.limits);

@@ -1,0 +1,284 @@
+//! The order in which a sweep looks for a failure.
+//!
+//! It begins with the runs that the test has written, so that no later round hides their failure or changes its story.
+
+use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use fencepost_scenario::evidence::Untested;
+use fencepost_world::logging;
+
+use super::Seeds;
+use super::later_pauses::LaterPauses;
+use super::moments::{self, Moved};
+use super::runs::{self, Ran, Sought};
+use super::short_work::ShortWork;
+use super::tally::{Change, Tally};
+use crate::judge::ViolationKind;
+use crate::scenario::{Outcome, Scenario};
+
+/// If the random faults of a few seeds have all missed, a sweep goes on for at most this many.
+const FURTHER_SEEDS: u64 = 20;
+
+/// With more room, random faults get at least this many seeds.
+const LEAST_SEEDS: u64 = 100;
+
+pub struct Rounds<'r> {
+    /// The scenario as the test has it, and as the sweep runs it.
+    written: &'r Scenario,
+    swept: Scenario,
+    /// The seeds that the test names, and those that run.
+    own: &'r Seeds,
+    seeds: &'r Seeds,
+    sought: Sought<'r>,
+    tally: &'r Tally<'r>,
+    short_work: ShortWork<'r>,
+    /// The violations of the runs that the test has written.
+    kinds: Mutex<BTreeSet<ViolationKind>>,
+}
+
+impl<'r> Rounds<'r> {
+    pub fn new(
+        written: &'r Scenario,
+        [own, seeds]: [&'r Seeds; 2],
+        sought: Sought<'r>,
+        tally: &'r Tally<'r>,
+    ) -> Self {
+        let swept = written.clone().swept_for(sought.kind());
+        let short_work = ShortWork::new(written, sought.kind());
+        Self { written, swept, own, seeds, sought, tally, short_work, kinds: Mutex::default() }
+    }
+
+    /// Returns the first run with a finding. With `is_muted`, the written runs log nothing either.
+    ///
+    /// # Panics
+    ///
+    /// There are no seeds, or an earlier run has panicked or could not be run.
+    #[track_caller]
+    pub fn first_failure(&self, is_muted: bool) -> Option<Ran> {
+        let Some(seeds) = self.seeds.range() else {
+            let (title, seeds) = (self.written.true_title(), self.seeds);
+            panic!(
+                "the claim about \"{title}\" proves nothing: the range of seeds {seeds} is empty"
+            );
+        };
+        // A user's check can rely on the written times, the work and the stock. So where these change, it gets only
+        // the runs with a new violation.
+        let rejects_worse = |outcome: &Outcome| {
+            let is_worse = !outcome.verdict.kinds().is_subset(&self.kinds());
+            is_worse.then(|| self.sought.find(outcome)).flatten()
+        };
+        let worse = self.sought.kind().map_or(Sought::Rejected(&rejects_worse), Sought::Violation);
+        let later = LaterPauses::default();
+        // Closures would hide the caller from the panics of these calls.
+        let mut found = self.as_written(seeds.clone(), &later, is_muted);
+        if found.is_none() {
+            found = self.with_later_pauses(&later, worse);
+        }
+        if found.is_none() {
+            found = self.at_other_moments(seeds.clone());
+        }
+        if found.is_none() {
+            found = self.under_further_seeds(*seeds.end());
+        }
+        if found.is_none() {
+            found = self.with_more_room(seeds, worse);
+        }
+        if found.is_none() {
+            found = self.short_work.first_failure(worse, self.tally);
+        }
+        found
+    }
+
+    fn kinds(&self) -> MutexGuard<'_, BTreeSet<ViolationKind>> {
+        self.kinds.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Notes a run of a scenario, or of a variation with as many written faults.
+    fn note(&self, scenario: &Scenario, ran: &Ran, change: Change) {
+        let Outcome { run, verdict, .. } = &ran.outcome;
+        self.tally.add(scenario, &ran.outcome, change);
+        if verdict.first(ViolationKind::TwoHolders).is_none() {
+            self.short_work
+                .note(&run.history, &|| Some(ran.scenario.clone().but(|s| s.seed = run.seed)));
+        }
+    }
+
+    #[track_caller]
+    fn as_written(
+        &self,
+        seeds: RangeInclusive<u64>,
+        later: &LaterPauses,
+        is_muted: bool,
+    ) -> Option<Ran> {
+        runs::first(self.written, seeds, self.tally, |seed| {
+            let ran = logging::muted(is_muted, || runs::to_its_end(&self.swept, seed, self.sought));
+            if let Ok(ran) = &ran {
+                self.note(&self.swept, ran, Change::None);
+                self.kinds().extend(ran.outcome.verdict.kinds());
+                later.add(seed, [self.swept.with_later_pauses(&ran.outcome)]);
+            }
+            Some((seed, ran))
+        })
+    }
+
+    /// The runs with pauses at the end of the work show the moments for a second turn.
+    #[track_caller]
+    fn with_later_pauses(&self, later: &LaterPauses, sought: Sought<'_>) -> Option<Ran> {
+        for is_at_end in [true, false] {
+            let found =
+                runs::first_among(self.written, &later.take(), self.tally, |(scenario, seed)| {
+                    let ran = runs::quietly(scenario, *seed, sought).map(|ran| {
+                        self.note(&self.swept, &ran, Change::Moment);
+                        if is_at_end {
+                            later.add(
+                                *seed,
+                                scenario.with_sharper_pauses(&self.swept, &ran.outcome),
+                            );
+                        }
+                        ran.because(format!(
+                            "{}, the lock fails",
+                            scenario.moved_since(&self.swept)
+                        ))
+                    });
+                    Some((*seed, ran))
+                });
+            if found.is_some() {
+                return found;
+            }
+        }
+        None
+    }
+
+    #[track_caller]
+    fn at_other_moments(&self, seeds: RangeInclusive<u64>) -> Option<Ran> {
+        // A run goes on by itself until the lock has recovered, so these many runs need no time for the whole deadline.
+        let scenario = &match self.sought.kind() {
+            Some(ViolationKind::StuckLock) if self.written.random_faults.is_none() => {
+                self.swept.clone().but(|s| s.duration = self.written.current_duration())
+            }
+            _ => self.swept.clone(),
+        };
+        let groups = moments::in_each_seed(scenario);
+        for seed in seeds.clone().take_while(|_| !groups.is_empty()) {
+            let all = moments::all(scenario, seed, &groups).map_err(|why| (seed, why));
+            if let Some(ran) = self.first_moved(scenario, all) {
+                return Some(ran);
+            }
+        }
+        let groups = moments::without_a_moment(scenario);
+        let Seeds::Replay(seed) = *self.seeds else {
+            return self.first_moved(scenario, moments::spread(scenario, seeds, &groups));
+        };
+        // The seed's share of the test's own sweep comes first, so that its failure comes again. Another range of seeds
+        // may have given it any other moment.
+        let share = moments::spread(scenario, self.own.range().into_iter().flatten(), &groups);
+        let all = share.and_then(|mut share| {
+            share.retain(|it| it.seed == seed);
+            let mut others = moments::all(scenario, seed, &groups).map_err(|why| (seed, why))?;
+            others.retain(|it| !share.contains(it));
+            Ok([share, others].concat())
+        });
+        self.first_moved(scenario, all)
+    }
+
+    #[track_caller]
+    fn first_moved(
+        &self,
+        scenario: &Scenario,
+        all: Result<Vec<Moved>, (u64, String)>,
+    ) -> Option<Ran> {
+        let all = match all {
+            Ok(all) => all,
+            Err((seed, why)) => runs::could_not_be_run(self.written, seed, &why),
+        };
+        runs::first_among(self.written, &all, self.tally, |moved| {
+            let has_struck =
+                |outcome: &Outcome| moved.faults.iter().any(|it| outcome.run.faults[it.0].fired);
+            // The death of the only server before the first sale is no failure of the user's check.
+            let finds = |outcome: &Outcome| {
+                let verdict = &outcome.verdict;
+                let has_chance = verdict.books.sold > 0
+                    || !verdict.violations.is_empty()
+                    || scenario.could_sell_to_the_end(outcome);
+                (has_struck(outcome) && has_chance).then(|| self.sought.find(outcome)).flatten()
+            };
+            let sought = self.sought.kind().map_or(Sought::Rejected(&finds), Sought::Violation);
+            let ran = runs::quietly(&moved.of(scenario)?, moved.seed, sought).map(|ran| {
+                if has_struck(&ran.outcome) {
+                    self.note(scenario, &ran, Change::Moment);
+                }
+                let faults = Vec::from_iter(moved.faults.iter().map(|it| format!("`{}`", it.1)));
+                ran.because(format!(
+                    "the first moment passes, but it fails with {}",
+                    faults.join(" and ")
+                ))
+            });
+            Some((moved.seed, ran))
+        })
+    }
+
+    /// A seed that has once failed can draw harmless faults after the fix. The next seeds then judge the fix.
+    #[track_caller]
+    fn under_further_seeds(&self, last: u64) -> Option<Ran> {
+        if self.swept.random_faults.is_none() || self.seeds.is_replay() {
+            return None;
+        }
+        for seed in (1..=FURTHER_SEEDS).filter_map(|it| last.checked_add(it)) {
+            self.tally.judgement().untested().filter(|_| self.tally.runs() <= FURTHER_SEEDS)?;
+            if let Some(ran) = self.as_written(seed..=seed, &LaterPauses::default(), true) {
+                return Some(
+                    ran.because("the faults of the test's own seeds have missed".to_owned()),
+                );
+            }
+        }
+        None
+    }
+
+    /// Runs the seeds with more items, time and faults, if they have had no chance to fail.
+    #[track_caller]
+    fn with_more_room(&self, seeds: RangeInclusive<u64>, sought: Sought<'_>) -> Option<Ran> {
+        let untested = self.tally.judgement().untested();
+        let lacks = match untested {
+            // No change of the sweep can mend these.
+            Some(Untested::NothingSold | Untested::UnusedServers) => return None,
+            Some(reason) => reason.in_words(),
+            None if self.written.sells_out_at_once() => "the shop has only one item",
+            None => return None,
+        };
+        let busy = self.written.clone().with_busy_shop();
+        let shop =
+            if self.relies_on_shop(&busy, *seeds.start()) { self.written.clone() } else { busy };
+        let roomy = shop.with_faults_and_time().swept_for(sought.kind());
+        if roomy == self.swept {
+            return None;
+        }
+        let (first, mut last) = seeds.into_inner();
+        if roomy.random_faults.is_some() && !self.seeds.is_replay() {
+            last = last.max(first.saturating_add(LEAST_SEEDS - 1));
+        }
+        let found = runs::first(self.written, first..=last, self.tally, |seed| {
+            let ran = runs::quietly(&roomy, seed, sought);
+            Some((seed, ran.inspect(|it| self.note(&roomy, it, Change::Room))))
+        });
+        let calm = match self.written.has_faults() {
+            true => "",
+            false => ". A test without faults needs `with_faults([])`",
+        };
+        found.map(|it| {
+            it.because(format!(
+                "{lacks}, so the sweep has run again with more items, time or faults{calm}"
+            ))
+        })
+    }
+
+    /// Whether the user's own check or invariant rejects a shop in which nothing goes wrong.
+    fn relies_on_shop(&self, shop: &Scenario, seed: u64) -> bool {
+        let is_own = |kind: ViolationKind| matches!(kind, ViolationKind::Own(_));
+        self.sought.kind().is_none_or(is_own)
+            && runs::quietly(&shop.clone().with_faults([]), seed, self.sought).is_ok_and(|it| {
+                it.has_finding() && it.outcome.verdict.kinds().into_iter().all(is_own)
+            })
+    }
+}

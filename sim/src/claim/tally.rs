@@ -1,0 +1,184 @@
+//! Counts what the runs of a claim have shown, and puts the result into words.
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use fencepost_faults::FaultKind;
+use fencepost_scenario::evidence::{Evidence, Gap, Judgement, Question, Untested};
+use fencepost_timeline::words;
+
+use crate::judge::{Books, ViolationKind};
+use crate::scenario::{Outcome, Scenario};
+use crate::world::history::History;
+
+pub struct Tally<'s> {
+    scenario: &'s Scenario,
+    /// A user's own check is judged as one about the books.
+    kind: ViolationKind,
+    counts: Mutex<Counts>,
+}
+
+/// How a run differs from those that the test has written.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Change {
+    None,
+    Moment,
+    Room,
+}
+
+/// The numbers are those of runs.
+#[derive(Default)]
+struct Counts {
+    evidence: Evidence,
+    /// One example for each reason. It is the first in the alphabet, because runs end in any order.
+    details: BTreeMap<Untested, String>,
+    runs: BTreeMap<Change, u64>,
+    /// For each kind of random fault: planned, and with an effect.
+    random: BTreeMap<FaultKind, (u64, u64)>,
+    unjudged: u64,
+    with_two_holders: u64,
+    with_two_holders_and_refusal: u64,
+    /// The lowest seed that has changed a clock of the user's own lock.
+    own_clock: Option<u64>,
+}
+
+impl Counts {
+    fn add(&mut self, change: Change, books: &Books, kinds: &[ViolationKind], gap: Option<Gap>) {
+        self.evidence = self.evidence.plus(Evidence::of(books, gap.as_ref()));
+        if let Some(Gap { reason, detail, .. }) = gap
+            && self.details.get(&reason).is_none_or(|known| detail < *known)
+        {
+            self.details.insert(reason, detail);
+        }
+        let overlaps = [ViolationKind::TwoHolders, ViolationKind::TooManyHolders]
+            .iter()
+            .any(|it| kinds.contains(it));
+        *self.runs.entry(change).or_default() += 1;
+        self.with_two_holders += u64::from(overlaps);
+        self.with_two_holders_and_refusal += u64::from(overlaps && books.fenced_off > 0);
+    }
+}
+
+impl<'s> Tally<'s> {
+    pub fn new(scenario: &'s Scenario, kind: Option<ViolationKind>) -> Self {
+        Self { scenario, kind: kind.unwrap_or(ViolationKind::Oversell), counts: Mutex::default() }
+    }
+
+    fn counts(&self) -> MutexGuard<'_, Counts> {
+        self.counts.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub fn runs(&self) -> u64 {
+        self.counts().runs.values().sum()
+    }
+
+    /// Counts a run of a sweep. `scenario` tells its written faults from the random ones.
+    pub fn add(&self, scenario: &Scenario, outcome: &Outcome, change: Change) {
+        let Outcome { run, verdict, .. } = outcome;
+        let gap = scenario.gap(outcome, Question::About(self.kind));
+        let mut drawn = BTreeMap::<FaultKind, bool>::new();
+        for it in run.faults.iter().skip(scenario.faults.len()) {
+            *drawn.entry(it.fault.kind()).or_default() |= it.fired;
+        }
+        let mut counts = self.counts();
+        counts.add(change, &verdict.books, &Vec::from_iter(verdict.kinds()), gap);
+        counts.unjudged += u64::from(verdict.why_unjudged(self.kind).is_some());
+        // Other moments of a written fault repeat the random faults of a few seeds.
+        for (kind, has_fired) in drawn.into_iter().filter(|_| change != Change::Moment) {
+            let (planned, fired) = counts.random.entry(kind).or_default();
+            (*planned, *fired) = (*planned + 1, *fired + u64::from(has_fired));
+        }
+        if scenario.sets_own_clock(&run.faults) {
+            counts.own_clock = Some(counts.own_clock.map_or(run.seed, |it| it.min(run.seed)));
+        }
+    }
+
+    pub fn add_searched(&self, history: &History, kinds: &[ViolationKind]) {
+        let books = Books::of(history);
+        let gap = self.scenario.gap_in_search(history, &books, self.kind);
+        self.counts().add(Change::None, &books, kinds, gap);
+    }
+
+    /// Returns the result, given that no run has failed.
+    pub fn judgement(&self) -> Judgement {
+        let counts = self.counts();
+        counts.evidence.judge(false, counts.random.values().copied())
+    }
+
+    /// Says what the runs lack, and what to change.
+    pub fn explain(&self, reason: Untested) -> String {
+        let counts = self.counts();
+        let detail = match counts.details.get(&reason).filter(|_| !counts.evidence.is_tested) {
+            Some(detail) if reason == Untested::CannotShow => {
+                return format!("{}. In one of them, {detail}", reason.in_words());
+            }
+            Some(detail) => detail.clone(),
+            None => {
+                let in_vain = counts.random.iter().filter(|it| it.1.1 == 0);
+                let kinds = Vec::from_iter(in_vain.map(|it| format!("`{}`", it.0))).join(" or ");
+                format!("no random {kinds} had an effect")
+            }
+        };
+        match advice(reason) {
+            Some(advice) => format!("{detail}. {advice}"),
+            None => detail,
+        }
+    }
+
+    pub fn why_clocks_are_untested(&self) -> Option<String> {
+        let seed = self.counts().own_clock?;
+        self.scenario.why_clocks_are_untested(seed)
+    }
+}
+
+/// Returns what the author of a test can change. The details of the other reasons say it themselves.
+const fn advice(reason: Untested) -> Option<&'static str> {
+    Some(match reason {
+        Untested::UnusedServers => {
+            "Choose a lock on these servers, put the stock there with `with_stock_in`, or let the faults hit other nodes"
+        }
+        Untested::NoFaultTried => {
+            "Add faults with `with_faults` or `under`, or ask for none with `with_faults([])`"
+        }
+        Untested::NoFaultFired | Untested::FaultNeverFired => {
+            "Choose another fault, another node or another moment"
+        }
+        Untested::SoldOutEarly => "Give the shop more stock, or let the fault begin sooner",
+        Untested::NoLeaseCouldEnd => "Set the lease with `with_lease`, which makes the run longer",
+        Untested::NoRival => "Add clients with `with_buyers`",
+        Untested::Blocked | Untested::NotSelling => {
+            "A correct shop would go on selling. `must_never(StuckLock)` or `must_never(NoProgress)` shows why this one stops"
+        }
+        Untested::NoLaterSale => "Give the run a longer `duration`",
+        _ => return None,
+    })
+}
+
+/// The evidence of a claim that holds.
+impl fmt::Display for Tally<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let all = self.runs();
+        let counts = self.counts();
+        write!(f, "{}", words::count(all, "run", "runs"))?;
+        for (change, runs) in &counts.runs {
+            match change {
+                Change::None => {}
+                Change::Moment => write!(f, ", {runs} of them with a fault at another moment")?,
+                Change::Room => write!(f, ", {runs} of them with more items, time or faults")?,
+            }
+        }
+        match (counts.with_two_holders, counts.with_two_holders_and_refusal) {
+            _ if !self.scenario.lock.is_lock() => f.write_str(".")?,
+            (0, _) => f.write_str(". None had two holders.")?,
+            (two, refused) => write!(
+                f,
+                ". {two} had two holders, and the store refused a request in {refused} of these."
+            )?,
+        }
+        if counts.unjudged > 0 || self.kind == ViolationKind::StuckLock {
+            write!(f, " Runs that were judged: {} of {all}.", all - counts.unjudged)?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,219 @@
+//! The first test that an engineer writes is red for a broken shop, and green for a correct one.
+
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
+use fencepost::check::{Check, Question};
+use fencepost::judge::Level;
+use fencepost::judge::ViolationKind::{Oversell, StuckLock, TwoHolders};
+use fencepost::models::locks::redis::RedisLockSettings;
+use fencepost::prelude::*;
+use fencepost_core::random::Random;
+
+const SECOND: Duration = Duration::from_secs(1);
+
+/// Returns the message of a test that fails.
+fn red(test: impl FnOnce()) -> Option<String> {
+    let panic = catch_unwind(AssertUnwindSafe(test)).err()?;
+    Some(*panic.downcast().expect("a message"))
+}
+
+/// Returns the message, which has the steps of the failure.
+#[track_caller]
+fn fails_with_a_story(sale: Scenario, seeds: u64, kind: ViolationKind) -> String {
+    let message = red(|| sale.sweep(0..seeds).must_never(kind)).expect("a red test");
+    assert!(message.contains("shows it") && message.contains('✖'), "{message}");
+    message
+}
+
+fn script(sale: Scenario) -> Scenario {
+    sale.with_lock(Recipe::ConditionalUpdate).with_stock_in(StockPlace::Redis)
+}
+
+fn script_and_update() -> Scenario {
+    script(Scenario::sentinel()).with_stock_in(StockPlace::RedisAndStore)
+}
+
+fn master_dies() -> [Fault; 1] {
+    [Fault::power_loss(Who::Master)]
+}
+
+fn books(run: &Outcome) -> Result<(), String> {
+    if run.oversold() == 0 { Ok(()) } else { Err("oversold".to_owned()) }
+}
+
+#[test]
+fn a_crash_without_a_moment_comes_between_setnx_and_expire() {
+    let two_steps = Scenario::redis().with_lock(Recipe::SetnxExpire(Default::default()));
+    let message =
+        fails_with_a_story(two_steps.with_faults([Fault::restart(Who::Holder)]), 2, StuckLock);
+    assert!(message.contains("the first moment passes, but it fails with `crash "), "{message}");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_stock_in_redis_does_not_survive_its_master() {
+    let waits = Recipe::SetNx(RedisLockSettings { wait_replicas: 1, ..Default::default() });
+    let locked = Scenario::sentinel().with_stock_in(StockPlace::Redis);
+    let kinds = [FaultKind::Crash, FaultKind::Partition, FaultKind::Failover];
+    fails_with_a_story(script(Scenario::sentinel()), 100, Oversell);
+    fails_with_a_story(script(Scenario::sentinel()).with_faults(master_dies()), 20, Oversell);
+    fails_with_a_story(locked.clone().with_faults(master_dies()), 20, Oversell);
+    fails_with_a_story(locked.with_lock(waits).under(&kinds, 3), 100, Oversell);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_lost_lock_fails_with_longer_work_unless_the_test_has_set_its_work() {
+    for sale in [
+        Scenario::sentinel().with_faults(master_dies()),
+        Scenario::zookeeper().with_faults([Fault::partition([Who::Holder]).lasting(30 * SECOND)]),
+    ] {
+        let message = fails_with_a_story(sale.clone(), 20, Oversell);
+        let (_, advice) = message.split_once("with_work(Duration::from_millis(").expect(&message);
+        let work = Duration::from_millis(advice.split(')').next().unwrap().parse().unwrap());
+        let again = fails_with_a_story(sale.clone().with_work(work), 20, Oversell);
+        assert!(!again.contains("short work"), "{again}");
+        assert!(red(|| sale.clone().sweep(0..20).must_hold("right books", books)).is_some());
+        sale.with_work(SECOND / 2).sweep(0..20).must_never(Oversell);
+    }
+}
+
+#[test]
+fn one_run_does_not_answer_zero_if_only_the_short_work_has_saved_it() {
+    let sale = Scenario::zookeeper().with_faults([Fault::partition([Who::Holder])]);
+    let message = red(|| _ = sale.run(0).unwrap().oversold()).expect("a red test");
+    assert!(message.contains("only the short work"), "{message}");
+    assert_eq!(sale.with_work(SECOND).run(0).unwrap().oversold(), 0);
+}
+
+#[test]
+fn a_lock_that_lasts_its_whole_lease_needs_no_longer_work() {
+    for fault in [Fault::partition([Who::Holder]), Fault::power_loss(Who::Holder)] {
+        Scenario::redis().with_faults([fault.at(When::Acquired)]).sweep(0..1).must_never(Oversell);
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_sweep_of_the_default_scenario_finds_each_broken_lock_and_passes_its_fix() {
+    for lock in ["set-nx", "redisson", "redlock", "curator", "etcd-mutex"] {
+        let sale = Scenario::default().with_lock(Recipe::named(lock).expect(lock));
+        for sale in [sale.clone(), sale.under(&[], 3)] {
+            fails_with_a_story(sale.clone(), 10, Oversell);
+            assert!(
+                red(|| sale.clone().sweep(0..10).must_hold("right books", books)).is_some(),
+                "{lock}"
+            );
+            sale.with_token(TokenFrom::Store).sweep(0..10).must_never(Oversell);
+        }
+    }
+}
+
+#[test]
+fn a_test_can_ask_for_no_faults() {
+    Scenario::default().with_faults([]).sweep(0..2).must_never(TwoHolders);
+    let message = fails_with_a_story(Scenario::default(), 2, TwoHolders);
+    assert!(message.contains("A test without faults needs `with_faults([])`"), "{message}");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn each_fault_works_in_a_shop_without_a_lock() {
+    for fault in [
+        Fault::power_loss(Who::Master),
+        Fault::failover(),
+        Fault::pause(Who::Holder).lasting(5 * SECOND),
+        Fault::late_write(Who::Holder).lasting(5 * SECOND),
+    ] {
+        let sale = script_and_update().with_faults([fault]);
+        assert_eq!(sale.run(0).unwrap().oversold(), 0);
+        sale.sweep(0..3).must_never(Oversell);
+    }
+    script_and_update().sweep(0..3).must_never(StuckLock);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn any_pinned_seed_of_a_correct_shop_passes() {
+    for sale in [script_and_update(), Scenario::redis().with_token(TokenFrom::Store)] {
+        let misses = |seed| sale.run(seed).unwrap().run.faults.iter().all(|it| !it.fired);
+        assert!((0..200).any(misses), "no seed tests the rule");
+        (0..200).for_each(|seed| sale.clone().sweep(seed..seed + 1).must_never(Oversell));
+    }
+}
+
+#[test]
+fn a_setting_without_an_effect_fails_the_test() {
+    let waits = Recipe::SetNx(RedisLockSettings { check_role: true, ..Default::default() });
+    let sale = Scenario::redis().with_lock(waits).with_token(TokenFrom::Store);
+    let message = red(|| sale.sweep(0..2).must_never(Oversell)).expect("a red test");
+    assert!(message.contains("check_role: has no effect without Sentinels"), "{message}");
+}
+
+/// Returns a lock on its servers, with a lease, and with the work of the built-in systems or its own.
+fn drawn_sale(case: u64) -> Scenario {
+    let mut random = Random::new(case, 0);
+    let mut pick = |count: usize| random.range(0..=count as u64 - 1) as usize;
+    let locks = [
+        (Scenario::redis(), "set-nx"),
+        (Scenario::redis(), "set-nx-get-del"),
+        (Scenario::redis(), "redisson"),
+        (Scenario::redis(), "etcd-mutex"),
+        (Scenario::sentinel(), "set-nx"),
+        (Scenario::sentinel(), "redisson"),
+        (Scenario::redlock(), "redlock"),
+        (Scenario::zookeeper(), "curator"),
+    ];
+    let (sale, lock) = locks[case as usize % locks.len()].clone();
+    let lease = SECOND * (4 + pick(8) as u32);
+    let sale = sale.with_lock(Recipe::named(lock).expect(lock)).with_lease(lease).with_faults([]);
+    match pick(3) {
+        0 => sale,
+        _ => sale.with_work(lease * (5 + pick(70) as u32) / 100),
+    }
+}
+
+/// Returns the faults of a test that stand for a margin or a case of `check`. One of them has to fail.
+fn faults_for(name: &str, size: Duration, master: Who<'_>) -> Vec<Fault> {
+    let down = |fault: Fault| vec![fault.clone().lasting(SECOND / 10), fault.lasting(5 * SECOND)];
+    match name {
+        "pause" => vec![Fault::pause(Who::Holder).lasting(size)],
+        "cut" => vec![Fault::partition([Who::Holder]).lasting(size)],
+        "late-write" => vec![Fault::late_write(Who::Holder).lasting(size)],
+        "holder-killed" => vec![Fault::restart(Who::Holder)],
+        "connection-reset" => vec![Fault::connection_reset(Who::Holder)],
+        "master-dies" => vec![Fault::power_loss(master)],
+        "master-cut-off" => vec![Fault::partition([master, Who::Holder]).lasting(30 * SECOND)],
+        "planned-failover" => vec![Fault::failover()],
+        "server-killed" => down(Fault::restart(master)),
+        "server-power-loss" => down(Fault::power_loss(master)),
+        _ => Vec::new(),
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn no_plain_test_is_green_under_a_fault_with_which_check_loses_data() {
+    let (mut tried, mut green) = (0, Vec::new());
+    for case in 0..16 {
+        let sale = drawn_sale(case);
+        let check = Check::new(Question::of_file("sale", &sale.to_toml(), &[]).unwrap());
+        let report = check.troubles(&mut |_| std::ops::ControlFlow::Continue(())).unwrap();
+        let margins = report.margins.iter().filter_map(|it| Some((it.fault, it.lost_data_ms?)));
+        let cases = report.cases.iter().filter(|it| it.level == Level::LosesData);
+        let master =
+            if sale.lock.as_str() == "redlock" { Who::Node("redis-1") } else { Who::Master };
+        for (name, size) in margins.chain(cases.map(|it| (it.name, 0))) {
+            let faults = faults_for(name, Duration::from_millis(size), master);
+            let is_green = |fault: &Fault| {
+                red(|| sale.clone().with_faults([fault.clone()]).sweep(0..20).must_never(Oversell))
+                    .is_none()
+            };
+            tried += usize::from(!faults.is_empty());
+            if !faults.is_empty() && faults.iter().all(is_green) {
+                green.push(format!("case {case}, {}: {name} of {size} ms", sale.title));
+            }
+        }
+    }
+    assert!(tried >= 48 && green.is_empty(), "{} of {tried}:\n{}", green.len(), green.join("\n"));
+}
