@@ -66,6 +66,11 @@ impl ByTier for Scenario {
     }
 }
 
+/// Keeps each written fault at its first moment in `cargo test`. The second tier tries the other moments too.
+pub fn with_moments_by_tier(scenario: Scenario) -> Scenario {
+    if cfg!(long_tests) { scenario } else { scenario.but(|s| s.faults = s.written_plan()) }
+}
+
 /// One Redis, Sentinel, RedLock and ZooKeeper, each under its random faults.
 pub fn systems() -> [Scenario; 4] {
     [Scenario::redis(), Scenario::sentinel(), Scenario::redlock(), Scenario::zookeeper()]

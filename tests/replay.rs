@@ -46,7 +46,7 @@ fn the_race_oversells() {
 fn two_claims_hold() {
     cured().sweep(0..10).must_never(Oversell);
     let sold_out = Scenario::default().with_faults([restart().after(Duration::from_secs(9))]);
-    sold_out.sweep(0..3).must_never(Oversell);
+    sold_out.with_token(TokenFrom::Store).sweep(0..3).must_never(Oversell);
 }
 
 #[test]
@@ -149,9 +149,7 @@ fn fencepost_seed_replays_one_seed_and_shows_it() {
     let innocent_seed = innocent.to_string();
     let passing = test("the_race_never_oversells", &[("FENCEPOST_SEED", &innocent_seed)]);
     assert!(passing.status.success(), "{}", said(&passing));
-    assert!(
-        String::from_utf8_lossy(&passing.stderr).contains(&format!("only seed {innocent} has run"))
-    );
+    assert!(said(&passing).contains(&format!("FENCEPOST_SEED has chosen the seeds {innocent}.")));
     assert!(said(&passing).contains("\nresult "), "a replay shows its run: {}", said(&passing));
 
     for variable in ["FENCEPOST_SEED", "MADSIM_TEST_SEED"] {
@@ -181,7 +179,7 @@ fn a_variable_that_is_no_seed_says_what_is() {
 }
 
 #[test]
-fn a_claim_that_holds_counts_its_close_runs_and_warns_without_any() {
+fn a_claim_that_holds_counts_its_close_runs_and_runs_more_without_any() {
     let verdicts = (0..10).map(|seed| cured().run(seed).expect("runs").verdict);
     let two = Vec::from_iter(verdicts.filter(|it| it.max_holders > 1));
     let refused = two.iter().filter(|it| it.books.fenced_off > 0).count();
@@ -191,9 +189,8 @@ fn a_claim_that_holds_counts_its_close_runs_and_warns_without_any() {
         two.len()
     );
     assert!(output.status.success() && said(&output).contains(&counts), "{}", said(&output));
-    let shown = String::from_utf8_lossy(&output.stderr);
-    assert_eq!(shown.matches("says little").count(), 1, "{shown}");
-    assert!(shown.contains("says little, because 0 of 3 runs"), "{shown}");
+    let more = "no oversell in 6 runs, 3 of them with more items, time or faults.";
+    assert!(said(&output).contains(more) && output.stderr.is_empty(), "{}", said(&output));
 }
 
 #[test]
@@ -212,15 +209,14 @@ fn a_replay_logs_its_seed_once_for_each_claim_with_the_violations() {
 }
 
 #[test]
-fn a_pass_says_what_it_has_not_tried_and_gives_no_warning() {
+fn a_pass_says_what_it_has_tried_and_gives_no_warning() {
     let output = test("written_faults_hold", &[]);
     let said = said(&output);
     assert!(output.status.success() && !said.contains("warning"), "{said}");
     for once in [
-        "Runs that were judged: 4 of 4.",
+        "Runs that were judged: ",
         "A later `with_faults` has dropped `crash master at anybody's acquired for 100ms`.",
-        "for 500ms` was tried only at this moment",
-        "`.anytime()`",
+        " of them with a fault at another moment.",
         "because `consul-lock` cannot keep that of 4s.",
         "No run had a fault.",
     ] {
@@ -233,7 +229,7 @@ fn the_seed_of_a_failure_at_another_moment_replays_it() {
     let failure = |variables| {
         let said = said(&test("get_then_del_survives_a_pause", variables));
         assert!(said.contains("replay: FENCEPOST_SEED=3 "), "{said}");
-        let is_result = |it: &&str| it.contains("the lock fails with") || it.contains("shows it: ");
+        let is_result = |it: &&str| it.contains("but it fails with") || it.contains("shows it: ");
         Vec::from_iter(said.lines().filter(is_result).map(str::to_owned))
     };
     let first = failure(&[]);

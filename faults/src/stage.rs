@@ -93,7 +93,8 @@ impl Stage {
     }
 
     /// The kinds of faults that have a target here.
-    pub(crate) fn possible_kinds(&self) -> impl Iterator<Item = FaultKind> {
+    #[doc(hidden)]
+    pub fn possible_kinds(&self) -> impl Iterator<Item = FaultKind> {
         let needs_failover = |kind: &FaultKind| matches!(kind.row().aim, Aim::FailoverTarget(_));
         let has_failover = !self.failover_targets.is_empty();
         FaultKind::list().iter().copied().filter(move |kind| has_failover || !needs_failover(kind))

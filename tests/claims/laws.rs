@@ -16,7 +16,7 @@ const FENCING_MODES: [Fencing; 3] = [Fencing::Off, Fencing::Writes, Fencing::Rea
 
 /// Three buyers who contend for three pieces, on the first backend that the recipe needs.
 fn sale(lock: Recipe) -> Scenario {
-    Scenario::default().but(|s| {
+    Scenario::default().with_faults([]).but(|s| {
         s.title = format!("A sale under {}", lock.as_str());
         s.backend =
             Backend::list().iter().find(|one| lock.is_lock() && lock.fits(Some(one))).cloned();

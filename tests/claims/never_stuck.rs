@@ -5,7 +5,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use fencepost::judge::ViolationKind::StuckLock;
 use fencepost::models::locks::redis::RedisLockSettings;
 use fencepost::prelude::*;
-use fencepost_stories::{ByTier as _, systems};
+use fencepost_stories::{ByTier as _, systems, with_moments_by_tier};
 
 const SECOND: Duration = Duration::from_secs(1);
 
@@ -19,7 +19,7 @@ fn dead<const N: usize>(servers: [&str; N]) -> [Fault; N] {
 
 /// Without this, a run under written faults lasts for the whole deadline.
 fn brief(sale: Scenario) -> Scenario {
-    sale.but(|s| s.duration = 12 * SECOND)
+    with_moments_by_tier(sale).but(|s| s.duration = 12 * SECOND)
 }
 
 #[test]

@@ -14,7 +14,7 @@ use fencepost_stories::{ByTier as _, must_never_go_wrong, seeds};
 const TTL: Duration = Duration::from_secs(10);
 
 fn flash_sale() -> Scenario {
-    Scenario::default().but(|s| {
+    Scenario::default().with_faults([]).but(|s| {
         s.title = "The flash sale".to_owned();
         s.lock = Recipe::SetNx(RedisLockSettings { ttl: TTL, ..RedisLockSettings::default() });
         s.shop.stock = 3;

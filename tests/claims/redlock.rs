@@ -28,7 +28,7 @@ const PROMISED: [FaultKind; 7] = [
 /// Five servers that sync each vote, and three buyers who do nothing beyond their validity.
 fn sale(servers: u16, persistence: Persistence) -> Scenario {
     let redis = RedisSettings { persistence, ..RedisSettings::default() };
-    Scenario::default().but(|s| {
+    Scenario::default().with_faults([]).but(|s| {
         s.title = format!("A sale under RedLock on {servers} servers");
         let masters = RedisIndependent { redis, servers, ..RedisIndependent::default() };
         s.backend = Some(Backend::RedisIndependent(masters));

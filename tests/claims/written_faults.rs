@@ -8,7 +8,8 @@ const SECOND: Duration = Duration::from_secs(1);
 
 #[test]
 fn a_partition_leaves_the_store_reachable_and_survives_a_file() {
-    let cut = Fault::partition([Who::Master, Who::Node("buyer-2")]).lasting(SECOND);
+    let cut =
+        Fault::partition([Who::Master, Who::Node("buyer-2")]).at(When::Acquired).lasting(SECOND);
     let sale = Scenario::redis().with_faults([cut]);
     assert_eq!(Scenario::from_toml("cut.toml", &sale.to_toml()).unwrap(), sale);
     let faults = sale.run(0).unwrap().run.faults;

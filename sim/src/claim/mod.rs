@@ -268,7 +268,7 @@ impl Sweep {
     /// use fencepost::own::Note;
     /// use fencepost::scenario::Scenario;
     ///
-    /// let sale = Scenario::default().but(|s| {
+    /// let sale = Scenario::default().with_faults([]).but(|s| {
     ///     s.invariants.push(Invariant::new("stock-is-low", || {
     ///         |moment: &Moment<'_>| match moment.note() {
     ///             Some(Note::StockServed { stock: 2.., .. }) => Err("two are left".into()),
@@ -307,7 +307,7 @@ impl Sweep {
     /// use fencepost::claim::Claims as _;
     /// use fencepost::scenario::{Recipe, Scenario};
     ///
-    /// let sale = Scenario::default().but(|s| s.lock = Recipe::ConditionalUpdate);
+    /// let sale = Scenario::default().with_lock(Recipe::ConditionalUpdate).with_faults([]);
     /// sale.sweep(0..20).must_hold("everything is sold", |outcome| {
     ///     let left = outcome.verdict.books.remaining;
     ///     if left == 0 { Ok(()) } else { Err(format!("{left} are left")) }
@@ -357,6 +357,9 @@ impl Sweep {
         }
         println!("\"{title}\": no {} in {tally}", about.map_or("failure", ViolationKind::as_str));
         scenario.lost_settings().iter().for_each(|it| println!("{it}"));
+        if !scenario.has_faults() && !tally.has_room() {
+            println!("No run had a fault.");
+        }
         if let Some(variable) = seeds::variable_in_use() {
             println!("{variable} has chosen the seeds {seeds}.");
         }

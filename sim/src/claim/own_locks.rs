@@ -75,7 +75,7 @@ fn lease() -> Recipe {
 }
 
 fn sale() -> Scenario {
-    Scenario::default().but(|s| {
+    Scenario::default().with_faults([]).but(|s| {
         s.title = "A lease of my own".to_owned();
         s.lock = lease();
         s.duration = Duration::from_secs(20);
@@ -157,7 +157,7 @@ impl OwnLock for Idle {
 }
 
 #[test]
-#[should_panic(expected = "proves nothing: no client got the lock in any run")]
+#[should_panic(expected = "proves nothing: no client got the lock")]
 fn a_claim_about_a_lock_that_nobody_gets_fails() {
     let idle = recipe("idle", async |_| Idle { gives: false });
     sale().but(|s| s.lock = idle.into()).sweep(0..3).must_never(Oversell);

@@ -31,8 +31,11 @@ pub enum Change {
 #[derive(Default)]
 struct Counts {
     evidence: Evidence,
-    /// One example for each reason. It is the first in the alphabet, because runs end in any order.
-    details: BTreeMap<Untested, String>,
+    /// The same for the runs with a fault at another moment.
+    moved: Evidence,
+    /// One example for each reason, of the written runs if they have it. It is the first in the alphabet, because runs
+    /// end in any order.
+    details: BTreeMap<Untested, (Change, String)>,
     runs: BTreeMap<Change, u64>,
     /// For each kind of random fault: planned, and with an effect.
     random: BTreeMap<FaultKind, (u64, u64)>,
@@ -45,11 +48,12 @@ struct Counts {
 
 impl Counts {
     fn add(&mut self, change: Change, books: &Books, kinds: &[ViolationKind], gap: Option<Gap>) {
-        self.evidence = self.evidence.plus(Evidence::of(books, gap.as_ref()));
+        let evidence = if change == Change::Moment { &mut self.moved } else { &mut self.evidence };
+        *evidence = evidence.plus(Evidence::of(books, gap.as_ref()));
         if let Some(Gap { reason, detail, .. }) = gap
-            && self.details.get(&reason).is_none_or(|known| detail < *known)
+            && self.details.get(&reason).is_none_or(|known| (change, &detail) < (known.0, &known.1))
         {
-            self.details.insert(reason, detail);
+            self.details.insert(reason, (change, detail));
         }
         let overlaps = [ViolationKind::TwoHolders, ViolationKind::TooManyHolders]
             .iter()
@@ -57,6 +61,17 @@ impl Counts {
         *self.runs.entry(change).or_default() += 1;
         self.with_two_holders += u64::from(overlaps);
         self.with_two_holders_and_refusal += u64::from(overlaps && books.fenced_off > 0);
+    }
+
+    /// Other moments make up for a first one that has missed the sale. If the first one has stopped the sale, a harmless
+    /// one must not pass the test.
+    fn evidence(&self) -> Evidence {
+        let has_missed = self.evidence.untested.is_some_and(|it| it <= Untested::SoldOutEarly);
+        if has_missed || self.moved.hides_failure {
+            self.evidence.plus(self.moved)
+        } else {
+            self.evidence
+        }
     }
 }
 
@@ -71,6 +86,11 @@ impl<'s> Tally<'s> {
 
     pub fn runs(&self) -> u64 {
         self.counts().runs.values().sum()
+    }
+
+    /// Whether the sweep has run with more items, time or faults.
+    pub fn has_room(&self) -> bool {
+        self.counts().runs.contains_key(&Change::Room)
     }
 
     /// Counts a run of a sweep. `scenario` tells its written faults from the random ones.
@@ -103,13 +123,18 @@ impl<'s> Tally<'s> {
     /// Returns the result, given that no run has failed.
     pub fn judgement(&self) -> Judgement {
         let counts = self.counts();
-        counts.evidence.judge(false, counts.random.values().copied())
+        counts.evidence().judge(false, counts.random.values().copied())
     }
 
     /// Says what the runs lack, and what to change.
     pub fn explain(&self, reason: Untested) -> String {
         let counts = self.counts();
-        let detail = match counts.details.get(&reason).filter(|_| !counts.evidence.is_tested) {
+        let detail = match counts
+            .details
+            .get(&reason)
+            .map(|it| &it.1)
+            .filter(|_| !counts.evidence().is_tested)
+        {
             Some(detail) if reason == Untested::CannotShow => {
                 return format!("{}. In one of them, {detail}", reason.in_words());
             }

@@ -11,6 +11,8 @@ use crate::judge::ViolationKind::{LongWait, Oversell, StaleWrite, StuckLock, Two
 use crate::judge::{Breach, Invariant, Moment};
 use crate::scenario::Recipe;
 
+const HOUR: Duration = Duration::from_secs(3_600);
+
 fn race() -> Scenario {
     Scenario::default().with_faults([]).but(|s| {
         s.title = "The race".to_owned();
@@ -121,23 +123,24 @@ fn a_claim_about_an_invariant_that_is_not_there_fails() {
 
 #[test]
 fn a_claim_fails_if_only_one_of_its_faults_has_fired() {
-    let faults = [Duration::from_millis(1), Duration::from_secs(60)].map(|at| pause("buyer-1", at));
+    let faults = [Duration::from_millis(1), HOUR].map(|at| pause("buyer-1", at));
     let claim = |faults: &[Fault]| {
         race().but(|s| s.faults = faults.into()).sweep(0..5).must_hold("anything", |_| Ok(()));
     };
     claim(&faults[..1]);
     let said = complaint(|| claim(&faults));
-    assert!(said.contains("at least one fault never fired"), "{said}");
+    assert!(said.contains("`pause buyer-1 at 3600s for 5ms` never began"), "{said}");
 }
 
 #[test]
-fn a_claim_under_a_fault_that_never_fired_fails() {
-    let late = pause("buyer-1", Duration::from_secs(60));
-    let said = complaint(|| {
-        Scenario::default().but(|s| s.faults.push(late)).sweep(0..5).must_never(StaleWrite);
-    });
-    assert!(said.contains("at least one fault never fired"), "{said}");
-    assert!(said.contains("fired in 0 of 5 runs: pause buyer-1 at 60s for 5ms"), "{said}");
+fn a_claim_waits_for_a_late_fault_but_not_for_an_hour() {
+    let claim = |at| {
+        let sale = Scenario::default().but(|s| s.faults.push(pause("redis", at)));
+        sale.sweep(0..1).must_never(StaleWrite);
+    };
+    claim(Duration::from_secs(61));
+    let said = complaint(|| claim(HOUR));
+    assert!(said.contains("proves nothing: `pause redis at 3600s for 5ms` never began"), "{said}");
 }
 
 #[test]
@@ -179,11 +182,12 @@ fn more_buyers_than_a_machine_can_hold_are_refused() {
 
 #[test]
 fn a_claim_about_long_waits_needs_a_bound_that_the_runs_can_exceed() {
-    let bounded = |bound| Scenario::default().but(|s| s.max_wait = bound).sweep(0..3);
+    let bounded =
+        |bound| Scenario::default().with_faults([]).but(|s| s.max_wait = bound).sweep(0..3);
     bounded(Some(Duration::from_secs(5))).must_never(LongWait);
     let said = complaint(|| bounded(None).must_never("long-wait"));
     assert!(said.contains("sets no bound"), "{said}");
-    let said = complaint(|| bounded(Some(Duration::from_secs(60))).must_never(LongWait));
+    let said = complaint(|| bounded(Some(HOUR)).must_never(LongWait));
     assert!(said.contains("no run could have shown it"), "{said}");
 }
 
@@ -196,7 +200,8 @@ fn a_claim_about_torn_reads_needs_readers() {
 #[test]
 fn a_claim_about_what_no_run_could_have_shown_fails() {
     // No lock works without its only server.
-    let dead = Scenario::redis().with_faults([Fault::power_loss(fencepost_faults::Who::Master)]);
+    let dead =
+        Scenario::redis().with_faults([Fault::power_loss(fencepost_faults::Who::Master).exactly()]);
     let said = complaint(|| dead.clone().sweep(0..3).must_never(StuckLock));
     assert!(said.contains("no run could have shown it"), "{said}");
     let said = complaint(|| drop(dead.sweep(0..3).must_find(StuckLock)));
@@ -205,10 +210,10 @@ fn a_claim_about_what_no_run_could_have_shown_fails() {
 
 #[test]
 fn a_claim_that_no_client_could_break_fails() {
-    let sale = Scenario::default;
+    let sale = || Scenario::default().with_faults([]);
     for (scenario, kind, reason) in [
         (race(), TwoHolders, "has no lock"),
-        (sale().but(|s| s.shop.buyers = 1), TwoHolders, "has only one client"),
+        (sale().but(|s| s.shop.buyers = 1), TwoHolders, "no rival asked for the lock"),
         (sale().but(|s| s.shop.stock = 0), Oversell, "no client bought anything"),
         (sale(), ViolationKind::TooManyHolders, "the lock is no semaphore"),
         (Scenario::redlock().under(&[], 0), ViolationKind::TokenRegression, "no grant had a token"),

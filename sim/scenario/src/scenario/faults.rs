@@ -198,7 +198,11 @@ impl Scenario {
         let random = self.random_faults.as_ref()?;
         let (key, targets, possible) = match random.on {
             Some(on) => ("random_faults.on", on.as_str(), self.stage().kinds_on(on)),
-            None => ("random_faults.kinds", "a node of this scenario", self.stage().kinds()),
+            None => (
+                "random_faults.kinds",
+                "a node of this scenario",
+                self.stage().possible_kinds().collect(),
+            ),
         };
         let others = random.kinds.iter().filter(|kind| !possible.contains(kind));
         let others: Vec<String> = others.map(|kind| format!("`{kind}`")).collect();

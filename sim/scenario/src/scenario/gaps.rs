@@ -185,14 +185,16 @@ impl Scenario {
     fn clients_competed(&self, history: &History) -> Rule {
         let mut clients = BTreeSet::new();
         let has_enough = history.notes().any(|(_, record, note)| {
-            if let Note::Acquiring { thread, .. }
-            | Note::Acquired { thread, .. }
-            | Note::OrderPlaced { thread, .. }
-            | Note::OrderUnknown { thread, .. }
-            | Note::SoldOut { thread } = note
-            {
-                clients.insert((record.node, *thread));
-            }
+            clients.extend(match *note {
+                Note::Acquiring { thread, .. }
+                | Note::Acquired { thread, .. }
+                | Note::SoldOut { thread } => Some((record.node, thread)),
+                // Without a lock, a client shows itself with its order.
+                Note::WriteTaken { from, .. } | Note::StockWritten { from, .. } => {
+                    (!self.lock.is_lock()).then_some((from, 0))
+                }
+                _ => None,
+            });
             clients.len() > self.lock.permits() as usize
         });
         require(has_enough, Untested::NoRival)

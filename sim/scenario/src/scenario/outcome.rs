@@ -13,8 +13,8 @@ use super::Scenario;
 use crate::evidence::{Evidence, Question, Untested};
 use crate::judge::{Verdict, ViolationKind, holds};
 use crate::quiet::is_in_claim;
-use crate::world::Run;
 use crate::world::history::RecordId;
+use crate::world::{Run, logging};
 
 /// A run and the judge's verdict on it.
 ///
@@ -93,7 +93,17 @@ impl Outcome {
     }
 
     fn why_zero_says_nothing(&self, scenario: &Scenario) -> Option<String> {
-        let mut gap = scenario.gap(self, Question::About(ViolationKind::Oversell));
+        let question = Question::About(ViolationKind::Oversell);
+        let mut gap = scenario.gap(self, question);
+        // A pause has no effect while its buyer's work is a sleep. It has one at the end of that work.
+        if gap.as_ref().is_some_and(|it| it.reason <= Untested::FaultNeverFired)
+            && let Some(later) = scenario.with_later_pauses(self)
+            && let Ok(run) = logging::muted(true, || later.run(self.run.seed))
+        {
+            gap.take_if(|_| {
+                later.gap(&run, question).is_none_or(|it| it.reason > Untested::FaultNeverFired)
+            });
+        }
         if self.declared == 0 {
             // One seed of many may draw harmless faults. It still has to sell, and to await a stale write.
             gap.take_if(|it| it.reason != Untested::NothingSold && it.reason < Untested::TooShort);
