@@ -47,7 +47,7 @@ pub fn finds(claim: impl FnOnce()) -> bool {
     false
 }
 
-/// Sweeps for claims that take long.
+/// Sweeps for claims that take long. They run only their own seeds.
 pub trait ByTier {
     /// Takes two seeds in `cargo test`, and `long` seeds in the second tier.
     fn sweep_by_tier(self, long: u64) -> Sweep;
@@ -58,11 +58,11 @@ pub trait ByTier {
 
 impl ByTier for Scenario {
     fn sweep_by_tier(self, long: u64) -> Sweep {
-        self.sweep(seeds(2, long))
+        self.sweep(seeds(2, long)).sample()
     }
 
     fn sweep_once_or(self, long: u64) -> Sweep {
-        self.sweep(seeds(1, long))
+        self.sweep(seeds(1, long)).sample()
     }
 }
 

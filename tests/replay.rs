@@ -44,7 +44,7 @@ fn the_race_oversells() {
 #[test]
 #[ignore = "the other tests run it and read what it says"]
 fn two_claims_hold() {
-    cured().sweep(0..10).must_never(Oversell);
+    cured().sweep(0..10).sample().must_never(Oversell);
     let sold_out = Scenario::default().with_faults([restart().after(Duration::from_secs(9))]);
     sold_out.with_token(TokenFrom::Store).sweep(0..3).must_never(Oversell);
 }

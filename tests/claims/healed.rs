@@ -82,5 +82,5 @@ fn a_redis_whose_fsync_takes_long_has_not_healed_before_it_is_done() {
         s.shop.buyer.work = (Duration::from_millis(100), Duration::from_secs(1));
         s.draw_faults(vec![SlowDisk], 3);
     });
-    shop.sweep(seeds(11, 150)).must_never(StuckLock);
+    shop.sweep(seeds(11, 150)).sample().must_never(StuckLock);
 }

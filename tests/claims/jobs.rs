@@ -13,7 +13,7 @@ use fencepost_stories::of_corpus;
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn mutual_exclusion_alone_lets_every_node_run_a_short_job() {
     for lock in Recipe::list().iter().filter(|it| it.waits()) {
-        let scenario = Scenario::default().but(|s| {
+        let scenario = Scenario::default().with_faults([]).but(|s| {
             s.title = format!("A job under {}", lock.as_str());
             s.backend = Backend::list().iter().find(|backend| lock.fits(Some(backend))).cloned();
             s.lock = lock.clone();

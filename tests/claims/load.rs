@@ -11,7 +11,7 @@ use fencepost_redis::load::LoadSettings;
 use fencepost_stories::must_never_go_wrong;
 
 fn busy() -> Scenario {
-    Scenario::default().but(|s| {
+    Scenario::default().with_faults([]).but(|s| {
         s.title = "A busy Redis".to_owned();
         s.shop.stock = 5;
         s.load = Some(LoadSettings { keys_per_second: 500, value_bytes: 64, ttl: None });

@@ -12,7 +12,7 @@ use fencepost_world::judge::{Hold, holds};
 /// Two writers and four readers, who come again at once.
 fn busy(lock: &str) -> Scenario {
     let lock = Recipe::named(lock).expect("a recipe");
-    Scenario::default().but(|s| {
+    Scenario::default().with_faults([]).but(|s| {
         s.title = format!("Readers and writers under {}", lock.as_str());
         s.backend = Backend::list().iter().find(|backend| lock.fits(Some(backend))).cloned();
         s.shop = Shop::for_lock(&lock);

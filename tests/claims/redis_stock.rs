@@ -48,7 +48,10 @@ fn no_token_saves_the_stock_from_two_masters_but_the_store_does() {
         Fault::partition([Who::Master, Who::Node("buyer-1")]).lasting(Duration::from_secs(20));
     let sale = Scenario::sentinel().with_stock_in(StockPlace::Redis).with_faults([split]);
     sale.clone().with_token(TokenFrom::Lock).sweep(0..20).must_find(ViolationKind::Oversell);
-    sale.with_stock_in(StockPlace::RedisAndStore).sweep(0..20).must_never(ViolationKind::Oversell);
+    sale.with_stock_in(StockPlace::RedisAndStore)
+        .sweep(0..20)
+        .sample()
+        .must_never(ViolationKind::Oversell);
 }
 
 #[test]

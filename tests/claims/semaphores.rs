@@ -23,7 +23,7 @@ fn curator_semaphore(permits: u32) -> Recipe {
 
 /// Four buyers who contend for ten pieces.
 fn busy(lock: Recipe) -> Scenario {
-    Scenario::default().but(|s| {
+    Scenario::default().with_faults([]).but(|s| {
         s.title = format!("Contention under {}", lock.as_str());
         s.backend = Backend::list().iter().find(|backend| lock.fits(Some(backend))).cloned();
         s.lock = lock;

@@ -16,7 +16,7 @@ use fencepost_stories::must_never_go_wrong;
 const TTL: Duration = Duration::from_secs(10);
 
 fn shop(orders: Orders) -> Scenario {
-    Scenario::default().but(|s| {
+    Scenario::default().with_faults([]).but(|s| {
         s.title = "Two stores".to_owned();
         s.lock = Recipe::SetNx(RedisLockSettings { ttl: TTL, ..RedisLockSettings::default() });
         (s.shop.stock, s.shop.buyers) = (3, 2);

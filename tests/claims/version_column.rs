@@ -73,7 +73,7 @@ fn a_reader_notices_a_write_between_its_two_reads() {
     let sale = of_corpus("no-lock-store-token").but(|s| s.shop.readers = Some(1));
     let torn = sale.clone().but(|s| s.shop.lock_use.token_from = TokenFrom::Lock);
     assert!(verdict_of(&torn).first(TornRead).is_some());
-    sale.with_token(TokenFrom::Version).sweep(seeds(3, 100)).must_never(TornRead);
+    sale.with_token(TokenFrom::Version).sweep(seeds(3, 100)).sample().must_never(TornRead);
 }
 
 #[test]

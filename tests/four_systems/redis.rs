@@ -49,5 +49,5 @@ fn a_crash_between_setnx_and_expire_blocks_all_clients() {
 #[test]
 fn the_stores_token_cures_random_faults() {
     let sale = Scenario::redis().with_token(TokenFrom::Store);
-    sale.sweep(seeds(8, 300)).must_never(ViolationKind::Oversell);
+    sale.sweep(seeds(8, 300)).sample().must_never(ViolationKind::Oversell);
 }

@@ -23,6 +23,8 @@
 //! | [`at`](crate::faults::Fault::at), `nth` or `after` | only a pause during the work: at the end of that work, just before a renewal, and between a check of the lock and the write |
 //! | [`exactly`](crate::faults::Fault::exactly) | no other moment |
 //!
+//! Under random faults, `must_never` and `must_hold` run at least 100 seeds, unless the test names a single one.
+//!
 //! A claim passes only if, in some run, the faults had an effect, the clients competed, and the shop sold before and
 //! after the faults wherever a correct one could. If no run was like that, a sweep runs again with more items, time
 //! and faults. If the servers have lost a held lock, and the test has not set its work, it runs again with longer work.
@@ -111,6 +113,7 @@ impl Claims for Scenario {
             scenario: self,
             seeds: Seeds::from_environment(seeds.clone()),
             own: Seeds::Range(seeds),
+            is_sample: false,
         }
     }
 }
@@ -123,6 +126,7 @@ pub struct Sweep {
     seeds: Seeds,
     /// The seeds that the test itself names.
     own: Seeds,
+    is_sample: bool,
 }
 
 /// The first run that shows the violation.
@@ -207,6 +211,13 @@ impl Found {
 }
 
 impl Sweep {
+    /// Says that the seeds are a few of a longer sweep, so that no others are added.
+    #[doc(hidden)]
+    pub const fn sample(mut self) -> Self {
+        self.is_sample = true;
+        self
+    }
+
     /// Claims that at least one run shows the violation, and returns the run with the lowest seed
     /// that does. `kind` is a [`ViolationKind`], or an [`Invariant`] of the scenario or its name.
     ///
@@ -233,11 +244,11 @@ impl Sweep {
         let kind = kind.into();
         possible::require(&self.scenario, kind);
         let (scenario, sought) = (&self.scenario, Sought::Violation(kind));
-        let tally = Tally::new(scenario, Some(kind));
-        let mut found = self.first_failure(&self.own, sought, &tally);
+        let (tally, is_replay) = (Tally::new(scenario, Some(kind)), self.seeds.is_replay());
+        let mut found = self.rounds(&self.own, sought, &tally).first_failure(is_replay);
         let mut seeds = self.own.to_string();
         if found.is_none() && self.seeds != self.own {
-            found = self.first_failure(&self.seeds, sought, &tally);
+            found = self.rounds(&self.seeds, sought, &tally).first_failure(is_replay);
             seeds = format!("{seeds} and {}", self.seeds);
         }
         self.show_if_replayed(found.as_ref(), sought);
@@ -331,7 +342,9 @@ impl Sweep {
     fn must_hold_of_all(self, claim: &str, sought: Sought<'_>) {
         let (scenario, seeds, about) = (&self.scenario, &self.seeds, sought.kind());
         let (title, tally) = (scenario.true_title(), Tally::new(scenario, about));
-        let failed = self.first_failure(seeds, sought, &tally);
+        let mut rounds = self.rounds(seeds, sought, &tally);
+        rounds.adds_seeds = !self.is_sample && self.seeds == self.own;
+        let failed = rounds.first_failure(seeds.is_replay());
         self.show_if_replayed(failed.as_ref(), sought);
         if let Some(ran @ Ran { finding: Some(wrong), .. }) = &failed {
             let seed = ran.outcome.run.seed;
@@ -365,10 +378,13 @@ impl Sweep {
         }
     }
 
-    #[track_caller]
-    fn first_failure(&self, seeds: &Seeds, sought: Sought<'_>, tally: &Tally<'_>) -> Option<Ran> {
+    fn rounds<'r>(
+        &'r self,
+        seeds: &'r Seeds,
+        sought: Sought<'r>,
+        tally: &'r Tally<'r>,
+    ) -> Rounds<'r> {
         Rounds::new(&self.scenario, [&self.own, seeds], sought, tally)
-            .first_failure(self.seeds.is_replay())
     }
 
     /// Shows the run of a replayed seed: the one that has failed, or else the written one.

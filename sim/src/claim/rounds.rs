@@ -18,11 +18,12 @@ use super::tally::{Change, Tally};
 use crate::judge::ViolationKind;
 use crate::scenario::{Outcome, Scenario};
 
-/// If the random faults of a few seeds have all missed, a sweep goes on for at most this many.
-const FURTHER_SEEDS: u64 = 20;
-
-/// With more room, random faults get at least this many seeds.
+/// A sweep of random faults runs at least this many seeds before it passes. Few seeds of a broken lock fail, so a
+/// handful would pass most such locks.
 const LEAST_SEEDS: u64 = 100;
+
+/// If the random faults of a single seed have missed, a sweep goes on for at most this many.
+const FURTHER_SEEDS: u64 = 20;
 
 pub struct Rounds<'r> {
     /// The scenario as the test has it, and as the sweep runs it.
@@ -34,6 +35,8 @@ pub struct Rounds<'r> {
     sought: Sought<'r>,
     tally: &'r Tally<'r>,
     short_work: ShortWork<'r>,
+    /// Whether a short range of seeds is lengthened.
+    pub adds_seeds: bool,
     /// The violations of the runs that the test has written.
     kinds: Mutex<BTreeSet<ViolationKind>>,
 }
@@ -47,7 +50,17 @@ impl<'r> Rounds<'r> {
     ) -> Self {
         let swept = written.clone().swept_for(sought.kind());
         let short_work = ShortWork::new(written, sought.kind());
-        Self { written, swept, own, seeds, sought, tally, short_work, kinds: Mutex::default() }
+        Self {
+            written,
+            swept,
+            own,
+            seeds,
+            sought,
+            tally,
+            short_work,
+            adds_seeds: false,
+            kinds: Mutex::default(),
+        }
     }
 
     /// Returns the first run with a finding. With `is_muted`, the written runs log nothing either.
@@ -80,7 +93,7 @@ impl<'r> Rounds<'r> {
             found = self.at_other_moments(seeds.clone());
         }
         if found.is_none() {
-            found = self.under_further_seeds(*seeds.end());
+            found = self.under_further_seeds(&seeds);
         }
         if found.is_none() {
             found = self.with_more_room(seeds, worse);
@@ -219,18 +232,32 @@ impl<'r> Rounds<'r> {
         })
     }
 
-    /// A seed that has once failed can draw harmless faults after the fix. The next seeds then judge the fix.
+    /// A single seed is one that has once failed. It can draw harmless faults after the fix, and the next seeds then
+    /// judge that fix.
     #[track_caller]
-    fn under_further_seeds(&self, last: u64) -> Option<Ran> {
-        if self.swept.random_faults.is_none() || self.seeds.is_replay() {
+    fn under_further_seeds(&self, seeds: &RangeInclusive<u64>) -> Option<Ran> {
+        if self.swept.random_faults.is_none() || !self.swept.has_faults() || self.seeds.is_replay()
+        {
             return None;
         }
-        for seed in (1..=FURTHER_SEEDS).filter_map(|it| last.checked_add(it)) {
-            self.tally.judgement().untested().filter(|_| self.tally.runs() <= FURTHER_SEEDS)?;
-            if let Some(ran) = self.as_written(seed..=seed, &LaterPauses::default(), true) {
-                return Some(
-                    ran.because("the faults of the test's own seeds have missed".to_owned()),
-                );
+        let (first, last) = (*seeds.start(), *seeds.end());
+        let (next, later) = (last.checked_add(1)?, LaterPauses::default());
+        let because = |it: Ran| {
+            it.because(
+                "the sweep has gone on, because the test's own seeds were too few for a pass"
+                    .to_owned(),
+            )
+        };
+        if self.adds_seeds && first < last {
+            let further = next..=first.saturating_add(LEAST_SEEDS - 1);
+            return self
+                .as_written(Some(further).filter(|it| !it.is_empty())?, &later, true)
+                .map(because);
+        }
+        for seed in next..=first.saturating_add(FURTHER_SEEDS) {
+            self.tally.judgement().untested()?;
+            if let Some(ran) = self.as_written(seed..=seed, &later, true) {
+                return Some(because(ran));
             }
         }
         None

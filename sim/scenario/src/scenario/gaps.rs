@@ -17,7 +17,7 @@ use crate::evidence::{Gap, Question, Untested, is_of_shop};
 use crate::judge::{Books, Level, ViolationKind};
 use crate::story::why_tokens_were_refused;
 use crate::world::history::{Event, History};
-use crate::world::{FaultOutcome, SimTime};
+use crate::world::{FaultOutcome, Role, SimTime};
 
 /// Each rule returns the gap that it finds as an error.
 type Rule = Result<(), Gap>;
@@ -111,10 +111,20 @@ impl Scenario {
         } else if matches!(self.lock, Recipe::Own(_)) && !is_about_shop {
             // The user's own code may keep its data outside of the shop.
             return Ok(());
+        } else if matches!(question, Question::About(_))
+            && !is_about_shop
+            && self.turn() >= self.open_time()
+        {
+            // Work that outlasts the run still tests the lock.
+            return Ok(());
         } else {
             "no client bought anything".to_owned()
         };
         gap(Untested::NothingSold, detail)
+    }
+
+    fn open_time(&self) -> Duration {
+        self.current_duration().saturating_sub(self.opens_after())
     }
 
     /// The plan begins with the scenario's own faults.
@@ -176,26 +186,26 @@ impl Scenario {
         // An assertion lets a run go on until it has felt the written faults, and until the lock has recovered.
         let goes_on = matches!(question, Question::About(kind)
             if self.random_faults.is_none() || !self.faults.is_empty() || is_about_waiting(kind));
-        let open =
-            outcome.run.simulated.max(self.current_duration()).saturating_sub(self.opens_after());
-        let could_end = self.granted_lease().is_none_or(|lease| lease < open);
+        let could_end = self.granted_lease().is_none_or(|lease| lease < self.open_time());
         require(goes_on || could_end || outcome.verdict.max_holders > 1, Untested::NoLeaseCouldEnd)
     }
 
+    /// A client competes with its first message. Threads share a node, so they show themselves by asking for the lock.
     fn clients_competed(&self, history: &History) -> Rule {
-        let mut clients = BTreeSet::new();
-        let has_enough = history.notes().any(|(_, record, note)| {
-            clients.extend(match *note {
+        let (mut nodes, mut threads) = (BTreeSet::new(), BTreeSet::new());
+        let mut of_clients =
+            history.records().iter().filter(|it| history.role(it.node) == Some(Role::Client));
+        let has_enough = of_clients.any(|record| {
+            nodes.extend(matches!(record.event, Event::Sent(_)).then_some(record.node));
+            if let Some(
                 Note::Acquiring { thread, .. }
-                | Note::Acquired { thread, .. }
-                | Note::SoldOut { thread } => Some((record.node, thread)),
-                // Without a lock, a client shows itself with its order.
-                Note::WriteTaken { from, .. } | Note::StockWritten { from, .. } => {
-                    (!self.lock.is_lock()).then_some((from, 0))
-                }
-                _ => None,
-            });
-            clients.len() > self.lock.permits() as usize
+                | Note::OrderPlaced { thread, .. }
+                | Note::SoldOut { thread },
+            ) = history.note_of(record)
+            {
+                threads.insert((record.node, *thread));
+            }
+            nodes.len().max(threads.len()) > self.lock.permits() as usize
         });
         require(has_enough, Untested::NoRival)
     }
