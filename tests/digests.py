@@ -15,8 +15,8 @@ BUILDS = plain, _ = sys.argv[1:]
 
 def digest(*command):
     done = subprocess.run([*command, "--format", "json"], stdout=subprocess.PIPE, text=True, check=False)
-    # Exit code 1 is a violation, which does not matter here.
-    if done.returncode not in (0, 1):
+    # Exit code 1 is a violation, and 4 an inconclusive result. Neither matters here.
+    if done.returncode not in (0, 1, 4):
         sys.exit(f"{done.args}: exit code {done.returncode}")
     return json.loads(done.stdout)["digest"]
 

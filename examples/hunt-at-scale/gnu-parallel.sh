@@ -19,8 +19,8 @@ shard() {
     status=0
     "$FENCEPOST" hunt "$SCENARIO" --seeds "$SEEDS" --shard "$1/$SHARDS" --jobs 1 \
         --out "$DIR/shard-$1" > /dev/null || status=$?
-    # 1 says that a shard by itself is not what the scenario expects: that is asked of the whole.
-    [ "$status" -le 1 ]
+    # 1 says that a shard by itself is not what the scenario expects, and 4 that it is inconclusive: that is asked of the whole.
+    [ "$status" -le 1 ] || [ "$status" -eq 4 ]
 }
 export -f shard
 
@@ -35,7 +35,7 @@ for number in $(seq "$SHARDS"); do
 done
 status=0
 "$FENCEPOST" merge "${shards[@]}" --format json --out "$DIR/report.json" || status=$?
-if [ "$status" -le 1 ]; then
+if [ "$status" -le 1 ] || [ "$status" -eq 4 ]; then
     "$FENCEPOST" merge "$DIR/report.json" || true
 fi
 exit "$status"

@@ -63,8 +63,10 @@ spec:
               shard=$((JOB_COMPLETION_INDEX + 1))
               fencepost hunt /scenario/scenario.toml --seeds "$SEEDS" \
                 --shard "$shard/$SHARDS" --jobs 2 --out "/hunt/shard-$shard"
-              # 1 says that a shard by itself is not what the scenario expects: that is asked of the whole.
-              [ $? -le 1 ]
+              # 1 says that a shard by itself is not what the scenario expects, and 4 that it is inconclusive:
+              # that is asked of the whole.
+              status=$?
+              [ $status -le 1 ] || [ $status -eq 4 ]
           resources:
             requests: {cpu: "2", memory: 1Gi}
             limits: {memory: 4Gi}

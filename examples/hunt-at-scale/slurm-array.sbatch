@@ -26,5 +26,5 @@ status=0
     --jobs "$SLURM_CPUS_PER_TASK" \
     --out "$DIR/shard-$SLURM_ARRAY_TASK_ID" || status=$?
 
-# 1 says that a shard by itself is not what the scenario expects: that is asked of the whole.
-[ "$status" -le 1 ]
+# 1 says that a shard by itself is not what the scenario expects, and 4 that it is inconclusive: that is asked of the whole.
+[ "$status" -le 1 ] || [ "$status" -eq 4 ]

@@ -52,6 +52,7 @@ mod rust_reference;
 mod semaphores;
 mod server_down;
 mod shrink;
+mod shrunk_files;
 mod store_token;
 mod story_gaps;
 mod systems;

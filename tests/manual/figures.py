@@ -97,7 +97,7 @@ def differences(said, text, expected, may_round):
 
 def output(fencepost, command):
     done = fencepost.run(command)
-    if done.returncode not in (0, 1):
+    if done.returncode not in (0, 1, 4):
         raise ValueError(f"exit code {done.returncode}\n{done.stderr}")
     return done.stdout
 

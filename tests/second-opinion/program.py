@@ -96,7 +96,7 @@ class Program:
             done = subprocess.run(words, cwd=self.folder, capture_output=True, text=True, timeout=TIMEOUT_S)
         except subprocess.TimeoutExpired as late:
             raise Refused(f"`{command}` did not end within {TIMEOUT_S} s") from late
-        if done.returncode not in (0, 1):
+        if done.returncode not in (0, 1, 4):
             raise Refused(f"`{command}` ended with {done.returncode}: {_one_line(done.stderr)}")
         return done.stdout
 

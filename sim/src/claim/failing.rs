@@ -95,7 +95,8 @@ fn in_rust(explanation: String) -> String {
 pub fn smallest(shrunk: &Shrunk, origin: Origin) -> String {
     let Shrunk { scenario, outcome, kind, .. } = shrunk;
     let scenario = &scenario.clone().but(|s| s.title = scenario.true_title());
-    let file = save(&Running::here(), scenario, origin, "toml", &scenario.to_toml());
+    let test = shrunk.regression_test().but(|s| s.title.clone_from(&scenario.title));
+    let file = save(&Running::here(), scenario, origin, "toml", &test.to_toml());
     format!(
         "The smallest run that fails in the same way has {}:\n\n{}{}",
         words::count(scenario.faults.len() as u64, "fault", "faults"),

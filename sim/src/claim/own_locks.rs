@@ -230,7 +230,8 @@ fn a_failing_claim_says_how_to_see_it_and_leaves_a_page() {
     );
     let again = sale().read_toml("smallest.toml", &smallest).unwrap();
     let outcome = again.run(again.seed).unwrap();
-    assert!(again.is_met_by(&outcome.verdict) && again.random_faults.is_none());
+    assert!(outcome.verdict.first(TwoHolders).is_some() && again.random_faults.is_none());
+    assert!(!again.is_met_by(&outcome.verdict), "the file fails until the lock is fixed");
 }
 
 #[test]

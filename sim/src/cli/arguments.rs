@@ -32,7 +32,7 @@ First steps:
   fencepost hunt my-lock.toml          look for failures
 
 Exit codes: 0 the result is as expected, 1 it is not, 2 wrong input or a failure of fencepost,
-3 two runs of one seed differed, 4 check or try was inconclusive, 130 interrupted.
+3 two runs of one seed differed, 4 the result is inconclusive, 130 interrupted.
 RUST_LOG=fencepost=debug (or =trace) logs every event to standard error."
 )]
 pub struct Arguments {
@@ -85,7 +85,8 @@ pub enum Command {
     Schema(schema::Arguments),
     /// Runs a scenario once and explains what happened, with the real commands.
     ///
-    /// The exit code is 0 if the run shows exactly the violations that the scenario expects, else 1.
+    /// The exit code is 0 if the run shows exactly the violations that the scenario expects, and 1 if not. It is 4 if the run is
+    /// inconclusive, because it could not have shown a failure.
     ///
     /// Use `run` for one seed, and `hunt` for many.
     #[command(after_help = "Example: fencepost run paused-holder --format html --out page.html")]
@@ -96,8 +97,8 @@ pub enum Command {
     /// a hunt finds only the failures that need none.
     ///
     /// The exit code is 0 if no run goes wrong, and 1 if one does. If the scenario has an `[expect]` section, the code is 0 if the hunt
-    /// finds exactly the kinds of violations that are listed there. Ctrl-C ends the hunt early and prints its result so far (exit code
-    /// 130). A second Ctrl-C ends it at once.
+    /// finds exactly the kinds of violations that are listed there. It is 4 if the hunt is inconclusive. Ctrl-C ends the hunt early
+    /// and prints its result so far (exit code 130). A second Ctrl-C ends it at once.
     ///
     /// Use `hunt` for the faults of your own scenario, and `check --rates` for a library.
     #[command(after_help = "Example: fencepost hunt my-lock.toml --seeds 0..5000 --shrink")]
@@ -112,7 +113,8 @@ pub enum Command {
     /// Tries every single fault at every moment of a run, or every pair of faults.
     ///
     /// Each kind of fault hits each node, right after each event of the run without faults. Faults of the scenario itself are left
-    /// out. The exit code is 0 if it finds exactly the kinds of violations that the scenario expects, else 1.
+    /// out. The exit code is 0 if it finds exactly the kinds of violations that the scenario expects, 1 if not, and 4 if the
+    /// search is inconclusive.
     ///
     /// Use `exhaust` to miss no moment of a short run, and `hunt` for long runs or many faults.
     #[command(after_help = "Example: fencepost exhaust conditional-update")]
@@ -127,7 +129,7 @@ pub enum Command {
     /// Reduces a run that goes wrong to the smallest one that fails in the same way, and writes it as a scenario.
     ///
     /// It removes faults, buyers, servers and time that the failure does not need, and makes the remaining numbers round. The new
-    /// scenario may have another seed. The exit code is 1 if the run shows no violation.
+    /// scenario may have another seed, and fails under `run` until the failure is fixed. The exit code is 1 if the run shows no violation.
     ///
     /// Use `shrink` for a seed that you know, and `hunt --shrink` to find one first.
     #[command(after_help = "Example: fencepost shrink my-lock.toml --seed 285 --out small.toml")]
@@ -242,7 +244,8 @@ pub struct HuntArguments {
     /// Sets a key of the scenario, as if its file had it: shop.fencing=writes, lock.ttl=5s, faults.1.for=20s. Use it as often as you like.
     #[arg(long, value_name = "KEY=VALUE", value_parser = source::read_set)]
     pub set: Vec<source::Set>,
-    /// Makes the exit code 0 if no run is worse than this level, and 1 if one is, whatever the scenario expects.
+    /// Makes the exit code 0 if no run is worse than this level, and 1 if one is, whatever the scenario expects. An inconclusive hunt
+    /// still exits with 4.
     #[arg(
         long,
         value_name = "LEVEL",
@@ -287,7 +290,8 @@ pub struct MergeArguments {
     /// The reports: JSON files, or folders that `hunt --out` has written.
     #[arg(value_name = "REPORT.json", required = true)]
     pub reports: Vec<PathBuf>,
-    /// Makes the exit code 0 if no run is worse than this level, and 1 if one is, whatever the scenario expects.
+    /// Makes the exit code 0 if no run is worse than this level, and 1 if one is, whatever the scenario expects. An inconclusive hunt
+    /// still exits with 4.
     #[arg(long, value_name = "LEVEL", value_enum, ignore_case = true)]
     pub accept: Option<check::Accepted>,
     /// The format of the report.
@@ -303,6 +307,9 @@ pub struct ExhaustArguments {
     /// The scenario: a file, or a name that `fencepost scenarios` lists.
     #[arg(value_name = "SCENARIO")]
     pub scenario: PathBuf,
+    /// Sets a key of the scenario, as if its file had it: shop.fencing=writes, lock.ttl=5s. Use it as often as you like.
+    #[arg(long, value_name = "KEY=VALUE", value_parser = source::read_set)]
+    pub set: Vec<source::Set>,
     /// The number of faults in one run: 1 tries all single faults, 2 all pairs as well.
     #[arg(long, value_name = "K", default_value_t = 1, value_parser = clap::value_parser!(u32).range(0..=3))]
     pub max_faults: u32,
@@ -369,6 +376,9 @@ pub struct ShrinkArguments {
     /// The seed that shows the violation, instead of the one in the file.
     #[arg(long, allow_negative_numbers = true)]
     pub seed: Option<u64>,
+    /// Sets a key of the scenario, as if its file had it: shop.fencing=writes, lock.ttl=5s, faults.1.for=20s. Use it as often as you like.
+    #[arg(long, value_name = "KEY=VALUE", value_parser = source::read_set)]
+    pub set: Vec<source::Set>,
     /// The kind of violation to keep. The default is the worst that the run shows.
     #[arg(long, value_parser = shrink::read_kind)]
     pub kind: Option<ViolationKind>,

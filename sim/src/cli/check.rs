@@ -23,7 +23,6 @@ use fencepost_check::{
 };
 use fencepost_report::html::page_with_fix;
 use fencepost_scenario::scenario::Scenario;
-use fencepost_world::judge::Level;
 
 #[derive(clap::Args)]
 pub struct Arguments {
@@ -344,12 +343,7 @@ fn one_by_one(
 }
 
 fn ending(report: &CheckReport, accepted: Option<Accepted>) -> Ending {
-    match report.level {
-        _ if report.passes() => Ending::AsExpected,
-        Level::NotJudged => Ending::NotJudged,
-        Level::Overlaps if accepted.is_some() => Ending::NotJudged,
-        _ => Ending::NotAsExpected,
-    }
+    Ending::of(report.level, report.passes(), accepted.is_some())
 }
 
 /// Works with a progress bar. `None` if the user interrupted the work.

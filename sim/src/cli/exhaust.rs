@@ -13,7 +13,7 @@ use fencepost_explore::exhaust::{self, Exhaust};
 use fencepost_scenario::scenario::{Failure, Scenario};
 
 pub fn main(arguments: &ExhaustArguments) -> Result<Ending, Failed> {
-    let scenario = source::scenario(&arguments.scenario)?;
+    let scenario = source::scenario_with(&arguments.scenario, &arguments.set)?;
     let file = arguments.scenario.display();
     let mut exhaust = set_up(arguments, scenario)
         .map_err(|failure| miette!("{file} could not be run without faults: {failure}"))?
@@ -49,11 +49,7 @@ pub fn main(arguments: &ExhaustArguments) -> Result<Ending, Failed> {
             out.write_all(exhaust::text_for_terminal(&report, colour).as_bytes())
         }
     })?;
-    Ok(match (report.counts.interrupted, report.counts.is_as_expected()) {
-        (true, _) => Ending::Interrupted,
-        (false, true) => Ending::AsExpected,
-        (false, false) => Ending::NotAsExpected,
-    })
+    Ok(hunt::ending(&report.counts, None))
 }
 
 fn set_up(arguments: &ExhaustArguments, scenario: Scenario) -> Result<Exhaust, Failure> {

@@ -52,34 +52,32 @@ pub fn main(arguments: &HuntArguments) -> Result<Ending, Failed> {
         simulated_before: before.simulated,
     };
     print(arguments, &report, pace)?;
-    Ok(match (report.interrupted || !has_all_causes, passes(&report, arguments.accept)) {
-        (true, _) => Ending::Interrupted,
-        (false, true) => Ending::AsExpected,
-        (false, false) => Ending::NotAsExpected,
-    })
+    Ok(if has_all_causes { ending(&report, arguments.accept) } else { Ending::Interrupted })
+}
+
+/// Returns the ending of a hunt, of its merged parts, or of an exhaustive search.
+pub fn ending(report: &HuntReport, accept: Option<Accepted>) -> Ending {
+    if !report.is_complete() {
+        return Ending::Interrupted;
+    }
+    match accept {
+        Some(Accepted::Overlaps) => Ending::of(report.level(), is_accepted(report), true),
+        None => Ending::of(report.level(), report.is_as_expected(), report.shows_no_forbidden()),
+    }
 }
 
 /// Whether `--accept` lets a hunt pass. One that stops at its first overlap has not looked for worse.
-fn is_accepted(report: &HuntReport, accept: Option<Accepted>) -> bool {
-    accept == Some(Accepted::Overlaps) && report.overlaps_at_most() && report.range == report.asked
-}
-
-/// Whether the exit code of a complete hunt is 0.
-pub fn passes(report: &HuntReport, accept: Option<Accepted>) -> bool {
-    is_expected(report, accept) || is_accepted(report, accept)
-}
-
-/// Whether the hunt found what the scenario expects. With `--accept`, no expectation excuses a worse level.
-fn is_expected(report: &HuntReport, accept: Option<Accepted>) -> bool {
-    report.is_as_expected() && (accept.is_none() || report.level() <= Level::Overlaps)
+fn is_accepted(report: &HuntReport) -> bool {
+    report.overlaps_at_most() && report.range == report.asked
 }
 
 /// Returns the report as text, with what `--accept` has made of it.
 pub fn text(report: &HuntReport, options: &TextOptions<'_>, accept: Option<Accepted>) -> String {
-    if accept.is_none() || is_expected(report, accept) || !report.is_complete() {
+    let changes_nothing = report.is_as_expected() && is_accepted(report);
+    if accept.is_none() || changes_nothing || !report.is_complete() {
         return hunt::text(report, options);
     }
-    if !is_accepted(report, accept) {
+    if !is_accepted(report) {
         let why = match report.level() {
             Level::GetsStuck | Level::LosesData => "a run is worse than `overlaps`",
             _ => "these runs do not show that an overlap is the worst that happens",
@@ -89,6 +87,7 @@ pub fn text(report: &HuntReport, options: &TextOptions<'_>, accept: Option<Accep
     // The expectation of the scenario no longer decides.
     let mut report = report.clone();
     report.expected = None;
+    report.never.clear();
     format!("{}accepted  yes: no run is worse than `overlaps`\n", hunt::text(&report, options))
 }
 

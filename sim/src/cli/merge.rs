@@ -5,7 +5,7 @@ use std::io::{self, Write as _};
 use miette::{Report, miette};
 
 use super::folder::read_report;
-use super::hunt::{passes, text};
+use super::hunt::{ending, text};
 use super::{Ending, Failed, HuntFormat, MergeArguments, output};
 use fencepost_explore::hunt::{self, MergeError, TextOptions};
 
@@ -29,11 +29,7 @@ pub fn main(arguments: &MergeArguments) -> Result<Ending, Failed> {
         Some(path) => output::to_file(path, |out| write(out, false))?,
         None => output::to_stdout(|out| write(out, output::wants_colour(&io::stdout())))?,
     }
-    Ok(match (merged.is_complete(), passes(&merged, arguments.accept)) {
-        (false, _) => Ending::Interrupted,
-        (true, true) => Ending::AsExpected,
-        (true, false) => Ending::NotAsExpected,
-    })
+    Ok(ending(&merged, arguments.accept))
 }
 
 /// Adds advice to the error.

@@ -59,14 +59,28 @@ use self::unavailable::serve;
 use self::unavailable::try_program;
 use fencepost_scenario::determinism::Divergence;
 use fencepost_scenario::scenario::render;
+use fencepost_world::judge::Level;
 
 /// The result of a command that has not failed.
 enum Ending {
     AsExpected,
     NotAsExpected,
-    /// A kind of fault had no effect, so the result says nothing about it.
+    /// The runs could not have shown the failure that the command looks for.
     NotJudged,
     Interrupted,
+}
+
+impl Ending {
+    /// Returns the ending of a command that has come to this level. `allows_overlaps` says that an overlap alone is no
+    /// failure. Such a result then fails only because its runs do not show that nothing worse happens.
+    const fn of(level: Level, passes: bool, allows_overlaps: bool) -> Self {
+        match level {
+            Level::NotJudged => Self::NotJudged,
+            _ if passes => Self::AsExpected,
+            Level::Holds | Level::Overlaps if allows_overlaps => Self::NotJudged,
+            _ => Self::NotAsExpected,
+        }
+    }
 }
 
 /// The exit code after Ctrl-C: 128 plus the number of SIGINT, as in shells.

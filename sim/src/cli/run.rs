@@ -10,6 +10,7 @@ use fencepost_report::html::{Diagram, Shown, page_with_fix};
 use fencepost_scenario::corpus::{self, Known};
 use fencepost_scenario::determinism::{self, NotTheSame};
 use fencepost_scenario::scenario::{Failure, Outcome, Scenario};
+use fencepost_timeline::evidence::level_of;
 use fencepost_world::history::RecordId;
 use fencepost_world::{LimitReached, RunError};
 
@@ -67,11 +68,8 @@ pub fn main(arguments: &RunArguments) -> Result<Ending, Failed> {
         Some(path) => output::to_file(path, |out| write(out, false))?,
         None => output::to_stdout(|out| write(out, output::wants_colour(&io::stdout())))?,
     }
-    Ok(if scenario.is_met_by(&outcome.verdict) {
-        Ending::AsExpected
-    } else {
-        Ending::NotAsExpected
-    })
+    let (level, verdict) = (level_of(&scenario, &outcome), &outcome.verdict);
+    Ok(Ending::of(level, scenario.is_met_by(verdict), scenario.cannot_show(verdict).is_some()))
 }
 
 /// Returns the command for a cure of an unchanged scenario of the corpus. The store's token comes first.

@@ -15,7 +15,7 @@ use fencepost_scenario::shrink::{Shrink, Shrunk};
 use fencepost_world::judge::{Level, ViolationKind};
 
 pub fn main(arguments: &ShrinkArguments) -> Result<Ending, Failed> {
-    let scenario = source::scenario(&arguments.scenario)?;
+    let scenario = source::scenario_with(&arguments.scenario, &arguments.set)?;
     output::warn(&scenario);
     let seed = arguments.seed.unwrap_or(scenario.seed);
     let file = arguments.scenario.display();
@@ -27,7 +27,7 @@ pub fn main(arguments: &ShrinkArguments) -> Result<Ending, Failed> {
         eprintln!("seed {seed} of {file} shows {kind}: there is nothing to shrink");
         return Ok(Ending::NotAsExpected);
     };
-    let origin = format!("{file} under seed {seed}");
+    let origin = format!("{file}{} under seed {seed}", source::options(&arguments.set));
     let toml = explained(&shrunk, &origin).to_toml();
     let write = |out: &mut output::Out<'_>| out.write_all(toml.as_bytes());
     match &arguments.out {
@@ -68,7 +68,7 @@ pub fn summary(shrunk: &Shrunk) -> String {
 
 /// Returns the smallest scenario, with its origin in its explanation.
 pub fn explained(shrunk: &Shrunk, origin: &str) -> Scenario {
-    shrunk.scenario.clone().but(|s| {
+    shrunk.regression_test().but(|s| {
         s.explain = format!("Shrunk from {origin}; {}.", summary(shrunk));
         s.cures.clear();
     })

@@ -52,7 +52,12 @@ pub fn explain(unsettable: Unsettable) -> Report {
 
 /// The command that runs it with these settings, but for its ` --seed N`.
 pub fn replay(named: &Path, set: &[Set]) -> String {
-    set.iter().fold(output::replay(named), |command, one| format!("{command} --set {}", one.quoted))
+    output::replay(named) + &options(set)
+}
+
+/// These settings as a command has them, each after a space.
+pub fn options(set: &[Set]) -> String {
+    set.iter().fold(String::new(), |options, one| format!("{options} --set {}", one.quoted))
 }
 
 /// Reads it.

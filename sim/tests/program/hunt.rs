@@ -131,7 +131,7 @@ fn a_run_that_reaches_a_limit_is_a_finding() {
     let file = file("limited.toml", &format!("{text}\n[limits]\nevents = 50\n"));
     let output = hunt(&file, &["--seeds", "0..30", "--format", "json"]);
     let object = json(&output);
-    assert_eq!(output.status.code(), Some(1), "{object}");
+    assert_eq!(output.status.code(), Some(4), "{object}");
     assert_eq!(object["failed_seeds"], 30);
     assert_eq!(object["failures"][7]["seed"], 7);
     assert_eq!(object["failures"][7]["kind"], "limit");

@@ -69,7 +69,7 @@ fn lost_data_is_red_even_if_it_is_expected_and_an_overlap_is_amber() {
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
-fn what_could_not_have_shown_a_failure_is_not_judged_and_keeps_its_exit_code() {
+fn what_could_not_have_shown_a_failure_is_not_judged_and_exits_with_4() {
     let clean = "paused-holder --set expect.violations=[] --set";
     let delay = r#"faults=[{kind="delay",between=["store"],by="1ms",at="0s"}]"#;
     let unfired = r#"faults=[{kind="delay",between=["redis"],by="1ms",at="0s"},{kind="crash",node="holder",at="50s"}]"#;
@@ -87,7 +87,7 @@ fn what_could_not_have_shown_a_failure_is_not_judged_and_keeps_its_exit_code() {
         for command in ["run", "hunt --seeds 2"] {
             let command = format!("{command} {scenario} --set duration=60s");
             let output = with_file(&format!("{command} --format json"), &input("no-token"));
-            assert_eq!(result(&output), ("not-judged".to_owned(), 0), "{command}");
+            assert_eq!(result(&output), ("not-judged".to_owned(), 4), "{command}");
             assert_eq!(json(&output)["untested"], reason, "{command}");
             let page = with_file(&command, &input("no-token"));
             let verdict = stdout(&page).lines().find(|line| line.starts_with("result ")).unwrap();
@@ -121,7 +121,42 @@ fn an_overlap_in_a_shop_that_refuses_every_order_is_no_good_news() {
         "{}",
         stdout(&hunt)
     );
-    assert_eq!(hunt.status.code(), Some(1));
+    assert_eq!(hunt.status.code(), Some(4));
+}
+
+#[test]
+fn each_command_exits_with_4_if_it_is_inconclusive() {
+    let report = folder("levels-inconclusive");
+    let idle = "paused-holder --set expect.violations=[] --set faults.1.when.nth=99";
+    for command in [
+        format!("run {idle}"),
+        "run paused-holder --set faults.1.when.nth=99".to_owned(),
+        format!("hunt {idle} --seeds 2 --out FILE"),
+        format!("hunt {idle} --seeds 2 --accept overlaps"),
+        "merge FILE".to_owned(),
+        "merge FILE --accept overlaps".to_owned(),
+        "exhaust conditional-update --max-faults 0".to_owned(),
+        "exhaust conditional-update --kinds pause --at-changes --set shop.buyers=1".to_owned(),
+    ] {
+        let output = with_file(&format!("{command} --format json"), path(&report));
+        assert_eq!(result(&output), ("not-judged".to_owned(), 4), "{command}");
+    }
+}
+
+#[test]
+fn an_interrupted_hunt_never_holds() {
+    let calm = "hunt paused-holder --set faults.1.for=1s --set expect.violations=[] --seeds 2";
+    let mut report = json(&line(&format!("{calm} --format json")));
+    assert_eq!(report["level"], "holds");
+    (report["asked"], report["interrupted"]) = ("0..9".into(), true.into());
+    let file = folder("levels-interrupted").join("report.json");
+    std::fs::write(&file, report.to_string()).unwrap();
+    for accept in ["", "--accept overlaps"] {
+        let object = with_file(&format!("merge FILE {accept} --format json"), path(&file));
+        assert_eq!(result(&object), ("not-judged".to_owned(), 130));
+        let page = with_file(&format!("merge FILE {accept}"), path(&file));
+        assert!(stdout(&page).contains("\nlevel     not-judged\n"), "{}", stdout(&page));
+    }
 }
 
 #[test]

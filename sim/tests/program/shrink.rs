@@ -4,11 +4,11 @@ use std::fs;
 
 use fencepost::scenario::Scenario;
 
-use super::{fencepost, folder, json, path, said, seed};
+use super::{fencepost, folder, input, json, path, said, seed, with_file};
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
-fn a_hunts_finding_becomes_a_scenario_that_replays_as_expected() {
+fn a_hunts_finding_becomes_a_scenario_that_fails_under_run() {
     let (hunted, file) =
         (seed("hunts/single-redis.toml"), folder("shrink/small").join("small.toml"));
     let hunt =
@@ -39,7 +39,7 @@ fn a_hunts_finding_becomes_a_scenario_that_replays_as_expected() {
     assert!(text.contains("single-redis.toml under seed"), "{text}");
     assert_eq!(scenario(&text), scenario(shrunk["toml"].as_str().expect("a file")));
     let replay = fencepost(&["run", path(&file)]);
-    assert_eq!(replay.status.code(), Some(0), "{}", said(&replay).0);
+    assert_eq!(replay.status.code(), Some(1), "{}", said(&replay).0);
 }
 
 #[test]
@@ -57,6 +57,64 @@ fn the_worst_violation_stays_although_two_holders_come_first() {
     let (stdout, stderr) = said(&output);
     assert!(stderr.starts_with("oversell: 1 fault → 1"), "{stderr}");
     assert!(stdout.contains("\"oversell\""), "{stdout}");
+}
+
+/// Shrinks a scenario, and returns the exit codes of `run` on its file: as it is, and with each change.
+fn codes_after_shrinking(scenario: &[&str], changes: &[&str]) -> Vec<i32> {
+    let name = scenario.concat().replace(|it: char| !it.is_ascii_alphanumeric(), "");
+    let file =
+        folder(&format!("shrink/{}", &name[name.len().saturating_sub(60)..])).join("small.toml");
+    let written = fencepost(&[&["shrink"], scenario, &["--out", path(&file)]].concat());
+    assert_eq!(written.status.code(), Some(0), "{}", said(&written).1);
+    let run = |change: &&str| with_file(&format!("run FILE {change}"), path(&file)).status.code();
+    std::iter::once(&"").chain(changes).filter_map(run).collect()
+}
+
+#[test]
+fn the_file_fails_until_the_failure_is_fixed() {
+    // The token leaves two holders, and the shorter pause leaves none. The longer one ends after the run.
+    let changes = ["--set shop.token_from=store", "--set faults.1.for=1s", "--set faults.1.for=1h"];
+    assert_eq!(codes_after_shrinking(&["paused-holder"], &changes), [1, 0, 0, 4]);
+    let overlap = ["paused-holder", "--kind", "two-holders"];
+    assert_eq!(codes_after_shrinking(&overlap, &changes[..1]), [1, 1]);
+    assert_eq!(codes_after_shrinking(&["race"], &["--set lock.recipe=conditional-update"]), [1, 0]);
+    assert_eq!(
+        codes_after_shrinking(&["setnx-expire-crash"], &["--set lock.recipe=set-nx"]),
+        [1, 0]
+    );
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn the_file_judges_a_kind_that_only_an_expectation_asks_for() {
+    let (tokens, longer) = (input("token-alarm-without-fencing"), "duration=100s");
+    let expects = r#"expect.violations=["token-regression"]"#;
+    assert_eq!(codes_after_shrinking(&[&tokens, "--set", longer, "--set", expects], &[]), [1]);
+    let expects = r#"expect.violations=["lost-lock"]"#;
+    let lost = ["paused-holder", "--set", "shop.buyers=1", "--set", expects, "--kind", "lost-lock"];
+    assert_eq!(codes_after_shrinking(&lost, &[]), [1]);
+}
+
+#[test]
+fn a_hunt_of_the_file_agrees_with_its_run_also_after_a_merge() {
+    let folder = folder("shrink/hunted");
+    let (file, report) = (folder.join("small.toml"), folder.join("report"));
+    fencepost(&["shrink", "paused-holder", "--out", path(&file)]);
+    let hunt = ["hunt", path(&file), "--seeds", "3"];
+    assert_eq!(fencepost(&hunt).status.code(), Some(1));
+    let fixed = ["--set", "shop.token_from=store", "--out", path(&report)];
+    assert_eq!(fencepost(&[&hunt[..], &fixed].concat()).status.code(), Some(0));
+    assert_eq!(fencepost(&["merge", path(&report)]).status.code(), Some(0));
+    let both = fencepost(&["run", path(&file), "--set", "expect.violations=[]"]);
+    assert!(said(&both).1.contains("both `violations` and `never`"), "{}", said(&both).1);
+}
+
+#[test]
+fn a_setting_applies_before_shrinking_and_stays_in_the_file() {
+    let output = fencepost(&["shrink", "paused-holder", "--set", "shop.fencing=reads-and-writes"]);
+    let (stdout, stderr) = said(&output);
+    assert!(stderr.starts_with("two-holders: "), "{stderr}");
+    assert!(stdout.contains("fencing = \"reads-and-writes\""), "{stdout}");
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Short texts: counts, durations, kinds of violations, the target of a fault.
 
 use std::borrow::Cow;
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use fencepost_faults::{Action, Fault, HOLDER, REQUESTER, REST};
@@ -99,4 +100,9 @@ pub fn capitalised(text: &str) -> String {
 /// Words what a Redis server has: `a stock of 4`.
 pub(crate) fn stock(stock: Option<u64>) -> String {
     stock.map_or("no stock".to_owned(), |it| format!("a stock of {it}"))
+}
+
+/// The end of the verdict on runs that do not meet `expect.never`.
+pub fn but_never(never: &BTreeSet<ViolationKind>) -> String {
+    format!(", but expected: at most an overlap, and no {}", kinds(never))
 }

@@ -37,8 +37,8 @@ class Simulated:
         if self.seed is not None:
             command += ["--seed", str(self.seed)]
         done = subprocess.run(command, capture_output=True, text=True, check=False)
-        # 1 says that it did not come out as the file expects; what came out is looked at here.
-        if done.returncode not in (0, 1):
+        # 1 says that it did not come out as the file expects, and 4 that it is inconclusive; what came out is looked at here.
+        if done.returncode not in (0, 1, 4):
             raise RuntimeError(f"{self.command}: {done.stderr.strip()}")
         return done.stdout
 

@@ -134,9 +134,9 @@ def run(text: str, seed: int) -> list[dict]:
         file.write(text)
         file.flush()
         command = [program, "run", file.name, "--seed", str(seed), "--format", "jsonl"]
-        # It ends with 1 when clients hold the lock together, as they may here.
+        # It ends with 1 when clients hold the lock together, as they may here, and with 4 if the run has no fault.
         done = subprocess.run(command, capture_output=True, text=True, check=False)
-    if done.returncode not in (0, 1):
+    if done.returncode not in (0, 1, 4):
         raise RuntimeError(done.stderr)
     told = map(json.loads, done.stdout.splitlines())
     return [event for event in told if "event" in event]

@@ -115,6 +115,9 @@ pub struct HuntReport {
     pub digest: Option<Digest>,
     /// The kinds of violations that the scenario expects. `None` if it sets no expectation.
     pub expected: Option<BTreeSet<ViolationKind>>,
+    /// The kinds that `expect.never` names. If there are any, they decide in the place of `expected`.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub never: BTreeSet<ViolationKind>,
     /// The settings of the scenario that have no effect or cannot work: see
     /// [`Scenario::misplaced_settings`].
     pub warnings: Vec<String>,
@@ -211,6 +214,7 @@ impl HuntReport {
             waits: Some(HuntWaits::default()),
             digest: Some(Digest(0)),
             expected: scenario.expect.clone(),
+            never: scenario.never().collect(),
             warnings: scenario.misplaced_settings(),
             evidence: Some(Evidence::before(scenario)),
         }
@@ -246,11 +250,12 @@ impl HuntReport {
         self.evidence = self.evidence.map(|evidence| evidence.plus(seen.evidence));
     }
 
-    /// Returns the level of the worst run. Without violations, it is [`Level::NotJudged`] if a run has
-    /// failed or if no run could have shown a failure ([`HuntReport::untested`]).
+    /// Returns the level of the worst run. Without violations, it is [`Level::NotJudged`] if the hunt was
+    /// interrupted, if a run has failed, or if no run could have shown a failure ([`HuntReport::untested`]).
     pub fn level(&self) -> Level {
         let found = Level::of(self.violations_by_kind.keys().copied());
-        let is_judged = self.seeds > 0 && self.failed_seeds == 0 && self.untested().is_none();
+        let has_all_runs = self.seeds > 0 && self.is_complete() && self.failed_seeds == 0;
+        let is_judged = has_all_runs && self.untested().is_none();
         if is_judged { found } else { found.max(Level::NotJudged) }
     }
 
@@ -281,8 +286,18 @@ impl HuntReport {
     /// Whether the hunt found exactly the kinds that the scenario expects and no seed failed. If
     /// the scenario has no expectation or expects no violation, the hunt must have no findings.
     pub fn is_as_expected(&self) -> bool {
+        if self.shows_no_forbidden() {
+            return self.failed_seeds == 0 && (!self.has_findings() || self.overlaps_at_most());
+        }
         let found = self.violations_by_kind.keys().copied().collect();
         self.failed_seeds == 0 && ViolationKind::are_expected(found, self.expected.as_ref())
+    }
+
+    /// Whether the scenario has `expect.never`, and the hunt has found nothing that this key forbids.
+    #[doc(hidden)]
+    pub fn shows_no_forbidden(&self) -> bool {
+        let mut found = self.violations_by_kind.keys();
+        !self.never.is_empty() && !found.any(|it| it.is_forbidden_by(&self.never))
     }
 }
 

@@ -17,7 +17,7 @@ pub struct ShrunkRun {
     pub faults: Vec<String>,
     /// The number of runs that shrinking took.
     pub runs: u32,
-    /// The scenario as a TOML file.
+    /// The scenario as a TOML file. Its run fails until the violation is fixed.
     pub toml: String,
 }
 
@@ -41,7 +41,7 @@ impl HuntReport {
                 faults_before: shrunk.faults_before,
                 faults: shrunk.scenario.faults.iter().map(ToString::to_string).collect(),
                 runs: shrunk.runs,
-                toml: shrunk.scenario.to_toml(),
+                toml: shrunk.regression_test().to_toml(),
             };
             self.shrunk.insert(*kind, run);
         }

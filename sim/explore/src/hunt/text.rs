@@ -204,6 +204,7 @@ fn verdict<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt::
         none if none.is_empty() && report.evidence.is_some_and(|it| it.seeds_with_missing > 0) => {
             fencepost_timeline::evidence::MISSING.to_owned()
         }
+        none if none.is_empty() && !report.is_complete() => "nothing was wrong so far".to_owned(),
         none if none.is_empty() => "nothing was wrong".to_owned(),
         kinds => report.with_news(&format!("found: {kinds}")),
     };
@@ -214,6 +215,7 @@ fn verdict<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt::
     let expectation = match &report.expected {
         None => String::new(),
         Some(_) if is_expected => ", as expected".to_owned(),
+        Some(_) if !report.never.is_empty() => words::but_never(&report.never),
         Some(kinds) if kinds.is_empty() => ", but nothing wrong was expected".to_owned(),
         Some(kinds) => format!(", but expected: {}", words::kinds(kinds)),
     };

@@ -58,7 +58,7 @@ mod tests {
         assert!(page.contains("\nresult    no fault was tried\n"), "{page}");
         assert!(!page.contains("nothing was wrong"), "{page}");
         assert_eq!(object["untested"], "no-fault-tried");
-        assert!(report.is_as_expected(), "the exit code stays");
+        assert!(report.is_as_expected());
         let lines = page.lines().skip_while(|line| !line.contains("[random_faults]")).take(2);
         let lines: Vec<&str> = lines.collect();
         let with_them = format!("{}\n{}", Scenario::default().to_toml(), lines.join("\n"));

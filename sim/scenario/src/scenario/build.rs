@@ -324,12 +324,6 @@ impl Scenario {
             || !self.invariants.is_empty()
     }
 
-    /// Whether a run shows exactly the violations that the scenario expects. A scenario without an
-    /// expectation expects none. An expectation may leave out [`NoProgress`](ViolationKind::NoProgress).
-    pub fn is_met_by(&self, verdict: &Verdict) -> bool {
-        ViolationKind::are_expected(verdict.kinds(), self.expect.as_ref())
-    }
-
     /// The world of this scenario under a seed, and the plan that it will carry out.
     pub(super) fn world(&self, seed: u64) -> Result<(World, Plan), Failure> {
         self.check()?;

@@ -63,10 +63,9 @@ impl Scenario {
         scenario
     }
 
-    /// The file of a shrunk run expects its violation, and so shows it again.
+    /// The file of a shrunk run names its violation, and so shows it again.
     pub(super) fn judges_beside_endless_faults(&self) -> bool {
-        self.notes.seeks_stuck_lock
-            || self.expect.iter().any(|it| it.contains(&ViolationKind::StuckLock))
+        self.notes.seeks_stuck_lock || self.expectation_names(ViolationKind::StuckLock)
     }
 
     /// Returns the faults of a run that never end. `None` if a correct lock may not work beside them.

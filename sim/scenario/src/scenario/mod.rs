@@ -5,6 +5,7 @@ mod build;
 mod diagnostic;
 mod duration;
 mod endless;
+mod expectation;
 mod faults;
 mod file;
 mod first;
@@ -106,6 +107,8 @@ pub struct Scenario {
     pub invariants: Vec<Invariant>,
     /// The exact kinds of violations that a run must show. `None` sets no expectation.
     pub expect: Option<BTreeSet<ViolationKind>>,
+    /// See [`Scenario::never`].
+    never: BTreeSet<ViolationKind>,
     /// Tasks for students, in order. `fencepost lab` shows them.
     pub tasks: Vec<Task>,
 }
@@ -194,6 +197,7 @@ impl Default for Scenario {
             judges_lost_lock: false,
             invariants: Vec::new(),
             expect: None,
+            never: BTreeSet::new(),
             tasks: Vec::new(),
         }
     }
@@ -342,19 +346,18 @@ impl Scenario {
         settings.job_every = self.shop.lock_use.job.as_ref().map(|job| job.every);
         settings.invariants = self.invariants.clone();
         settings.judges_tokens = self.judges_tokens();
-        let of_tasks = self.tasks.iter().flat_map(|it| it.shows.iter().chain(&it.avoids));
-        let mut named = self.expect.iter().flatten().chain(of_tasks);
-        settings.judges_lost_lock =
-            self.judges_lost_lock || named.any(|it| *it == ViolationKind::LostLock);
+        let mut of_tasks = self.tasks.iter().flat_map(|it| it.shows.iter().chain(&it.avoids));
+        settings.judges_lost_lock = self.judges_lost_lock
+            || self.expectation_names(ViolationKind::LostLock)
+            || of_tasks.any(|it| *it == ViolationKind::LostLock);
         settings
     }
 
     /// A token that the real library does not hand out counts only if the scenario relies on it.
     fn judges_tokens(&self) -> bool {
-        let mut expected = self.expect.iter().flatten();
         !self.lock.adds_tokens()
             || self.shop.fencing != Fencing::Off
-            || expected.any(|kind| *kind == ViolationKind::TokenRegression)
+            || self.expectation_names(ViolationKind::TokenRegression)
     }
 
     /// Returns the scenario such that the judge looks for this kind of violation.

@@ -124,6 +124,15 @@ fn result<W: Write>(
     let expectation = match &scenario.expect {
         None => String::new(),
         Some(_) if is_expected => ", as expected".to_owned(),
+        Some(_) if scenario.never().next().is_some() => {
+            match scenario.cannot_show(&outcome.verdict) {
+                Some(kind) => {
+                    let why = outcome.verdict.why_untested(kind).unwrap_or_default();
+                    format!(", but this run says nothing about {kind}: {why}")
+                }
+                None => words::but_never(&scenario.never().collect()),
+            }
+        }
         Some(kinds) if kinds.is_empty() => ", but no violation was expected".to_owned(),
         Some(kinds) => format!(", but expected: {}", words::kinds(kinds)),
     };

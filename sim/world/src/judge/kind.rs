@@ -220,6 +220,13 @@ impl ViolationKind {
         found == *expected
     }
 
+    /// Whether this kind fails a scenario that must never show those kinds. A fix may leave an overlap, as a fencing
+    /// token does, but must not trade one failure for another.
+    #[doc(hidden)]
+    pub fn is_forbidden_by(self, never: &BTreeSet<Self>) -> bool {
+        never.contains(&self) || self.row().level > Level::Overlaps
+    }
+
     /// Returns a sentence of the row. An invariant's sentence begins with its name.
     #[doc(hidden)]
     pub fn sentence(self, pick: fn(Row) -> &'static str) -> String {

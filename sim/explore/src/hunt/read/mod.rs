@@ -58,6 +58,8 @@ struct Stored {
     digest: Option<String>,
     expected: Option<Vec<String>>,
     #[serde(default)]
+    never: Vec<String>,
+    #[serde(default)]
     warnings: Vec<String>,
     evidence: Option<Evidence>,
 }
@@ -195,6 +197,7 @@ impl TryFrom<Stored> for HuntReport {
             waits: stored.waits,
             digest: stored.digest.map(|text| digest(&text, "digest")).transpose()?,
             expected: expected.transpose()?,
+            never: stored.never.iter().map(|kind| violation(kind)).collect::<Result<_, _>>()?,
             warnings: stored.warnings,
             evidence: stored.evidence,
         })

@@ -19,7 +19,7 @@ use fencepost_faults::toml::{
 };
 
 use self::backend::{read_backend, write_backend};
-use self::expect::{check_in_time, read_expect, write_expect};
+use self::expect::{read_expect, write_expect};
 use self::job::{read_job, write_job};
 use self::judge::{read_judge, write_judge};
 use self::limits::{check_duration, read_limits, write_limits};
@@ -169,8 +169,7 @@ impl Scenario {
         text += &self.random_faults.as_ref().map(write_random_faults).unwrap_or_default();
         text += &write_limits(self.limits);
         text += &write_judge(self);
-        let expect = |kinds| write_expect(kinds, &self.invariants);
-        text += &self.expect.as_ref().map(expect).unwrap_or_default();
+        text += &write_expect(self);
         text + &write_tasks(&self.tasks)
     }
 }
@@ -292,9 +291,8 @@ fn read(mut root: Table<'_>, name: &str, code: Option<&Scenario>, others: &[Stri
             value.problem(failure.to_string(), "expected another `version` in [backend]", None);
         }
     }
-    if let Some((value, kinds)) = expect {
-        check_in_time(&value, &kinds, &scenario);
-        scenario.expect = Some(kinds);
+    if let Some((value, expect)) = expect {
+        scenario = expect.apply(&value, scenario);
     }
     scenario.tasks = read_tasks(&mut root);
     root.finish();

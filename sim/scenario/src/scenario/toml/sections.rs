@@ -1,7 +1,5 @@
 //! Lists every key of scenario files by section, for the page of all keys and for editors.
 
-use std::collections::BTreeSet;
-
 use fencepost_core::shop::Schedule;
 use fencepost_faults::FaultKind;
 use fencepost_faults::toml::{Row, fault_keys};
@@ -89,7 +87,7 @@ pub fn sections() -> Vec<Section> {
         ),
         one("limits", "limits that stop a run", limits::rows(Limits::default())),
         one("judge", "the settings of the judge", judge::rows(&Scenario::default())),
-        one("expect", "the result that a run has to have", expect::rows(&BTreeSet::new(), &[])),
+        one("expect", "the result that a run has to have", expect::rows()),
         Section {
             is_list: true,
             ..one("tasks", "a task for students, which `fencepost lab` shows", tasks::blank_rows())
