@@ -6,17 +6,19 @@
 //! Their lengths lie on a logarithmic scale from a millisecond to twice the lock's time to live, with a few values
 //! close to that time.
 //!
-//! The module `focused` draws faults that meet instead.
+//! The module `focused` draws faults that meet instead, and `rush` aims a plan at a shop that many buyers empty at once.
 
 mod edges;
 mod focused;
 mod pairs;
+mod rush;
 mod whom;
 
 use std::time::Duration;
 
 pub use self::focused::Focus;
 use self::focused::draw_focused;
+pub use self::rush::Rush;
 use self::whom::draw_whom;
 use crate::FaultLimits;
 use crate::choices::Choices;
@@ -61,6 +63,9 @@ impl RandomFaults {
         };
         if self.pairs {
             self.add_pairs(&mut plan, choices, stage, self.on);
+        }
+        if let Some(rush) = stage.rush {
+            rush.aim(&mut plan, choices, stage);
         }
         self.limits.apply(&mut plan, stage);
         plan

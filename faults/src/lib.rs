@@ -20,7 +20,7 @@ pub mod toml;
 pub use crate::calls::{When, Who};
 pub use crate::choices::{Choices, Enumerator, Recorded, Recorder};
 pub use crate::describe::{rounded, show, show_signed};
-pub use crate::draw::{Focus, RandomFaults, draw_fault};
+pub use crate::draw::{Focus, RandomFaults, Rush, draw_fault};
 pub use crate::kind::FaultClass;
 pub use crate::kind::FaultKind;
 pub use crate::limits::FaultLimits;

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use crate::draw::Rush;
 use crate::kind::{Aim, FaultKind};
 
 /// The possible targets of faults, and the times that matter for them.
@@ -29,6 +30,8 @@ pub struct Stage {
     pub ttl: Duration,
     /// Faults that begin at a fixed time begin at a multiple of this.
     pub grain: Duration,
+    /// The sale, if many buyers end it early. Random faults then aim at it.
+    pub rush: Option<Rush>,
 }
 
 /// A group of nodes that random faults can be limited to.
@@ -148,6 +151,7 @@ pub(crate) mod testing {
             duration: Duration::from_secs(60),
             ttl: Duration::from_secs(10),
             grain: Duration::from_millis(1),
+            rush: None,
         }
     }
 }

@@ -48,6 +48,7 @@ mod retries;
 mod roles;
 mod row_locks;
 mod run_ends_too_soon;
+mod rush;
 mod rust_reference;
 mod semaphores;
 mod server_down;

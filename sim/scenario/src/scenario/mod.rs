@@ -18,6 +18,7 @@ mod redis_stock;
 mod reference;
 mod release;
 mod render;
+mod rush;
 mod short_work;
 mod std_clock;
 mod systems;
