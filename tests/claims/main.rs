@@ -62,6 +62,7 @@ mod trace;
 mod true_lines;
 mod two_stores;
 mod usual_calls;
+mod verdict_rules;
 mod version_column;
 mod why;
 mod written_faults;
