@@ -34,7 +34,8 @@ fn a_long_wait_and_a_short_one_look_different() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_bound_tells_them_apart() {
-    for (work, code) in [("100s", 1), ("33ms", 0)] {
+    // Without a fault, a run that shows nothing is inconclusive.
+    for (work, code) in [("100s", 1), ("33ms", 4)] {
         let file = sale("bound", work, "judge.max_wait = \"1m\"\n");
         let run = fencepost(&["run", path(&file), "--full"]);
         assert_eq!(run.status.code(), Some(code), "{}", stderr(&run));
@@ -43,7 +44,7 @@ fn a_bound_tells_them_apart() {
         let found = &json(&hunt)["violations_by_kind"];
         assert_eq!(found.get("long-wait").is_some(), code == 1, "{found}");
         let shrunk = fencepost(&["shrink", path(&file), "--kind", "long-wait"]);
-        assert_eq!(shrunk.status.code(), Some(code ^ 1), "{}", stderr(&shrunk));
+        assert_eq!(shrunk.status.code(), Some(i32::from(code != 1)), "{}", stderr(&shrunk));
     }
 }
 
