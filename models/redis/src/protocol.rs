@@ -22,11 +22,10 @@ use crate::model::sentinel::SentinelSettings;
 const QUERY_BUFFER_BYTES: usize = 1024 * 1024 * 1024;
 
 /// The parts of the errors with which the model refuses what a real Redis may have.
-const REFUSALS: [&str; 7] = [
+const REFUSALS: [&str; 6] = [
     "unknown command",
     "unknown subcommand",
     "Unknown Redis command called from script",
-    "global variable 'cjson'",
     "global variable 'cmsgpack'",
     "global variable 'struct'",
     "global variable 'bit'",
@@ -291,10 +290,10 @@ mod tests {
         let errors = [
             "ERR unknown subcommand 'SETINFO'. Try CLIENT HELP.",
             "NOSCRIPT No matching script.",
-            "ERR unknown command 'SADD', with args beginning with: 'a' ",
+            "ERR unknown command 'PFADD', with args beginning with: 'a' ",
         ];
         let refusals =
             errors.map(|error| Resp.unsupported(&Message::RedisReply(Reply::error(error))));
-        assert_eq!(refusals, [None, None, Some("ERR unknown command 'SADD'".to_owned())]);
+        assert_eq!(refusals, [None, None, Some("ERR unknown command 'PFADD'".to_owned())]);
     }
 }

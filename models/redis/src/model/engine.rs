@@ -18,6 +18,7 @@ mod data;
 mod members;
 mod modify;
 mod only_database;
+mod waiting;
 
 use std::sync::Arc;
 
@@ -27,6 +28,7 @@ pub use self::data::Data;
 pub(crate) use self::data::{Access, Lookups};
 pub(crate) use self::members::{MemberChange, MemberFate};
 pub(crate) use self::only_database::OnlyDatabase;
+pub(crate) use self::waiting::{Awaited, Wait};
 use super::commands::{self, DataCommand, Handler};
 use super::events::EventClasses;
 use super::keyspace::{Database, Keyspace};
@@ -49,7 +51,7 @@ pub enum Change {
     /// A command has set a key, a part of its value, or its expiry.
     Set {
         key: Bytes,
-        /// The value of the key. For a hash, the names of its fields, separated by spaces.
+        /// The value of the key. For a collection, its first fields, elements or IDs, separated by spaces.
         value: Bytes,
         /// The time when the key expires: Unix milliseconds on this server's wall clock.
         expires_at_ms: Option<i64>,

@@ -30,8 +30,8 @@ impl EventClasses {
     pub(crate) const STRING: Self = Self(1 << 3);
     /// `l`: commands on lists.
     pub(crate) const LIST: Self = Self(1 << 4);
-    /// `s`: sets, which the model does not have.
-    const SET: Self = Self(1 << 5);
+    /// `s`: commands on sets.
+    pub(crate) const SET: Self = Self(1 << 5);
     /// `h`: commands on hashes.
     pub(crate) const HASH: Self = Self(1 << 6);
     /// `z`: commands on sorted sets.
@@ -40,8 +40,8 @@ impl EventClasses {
     pub(crate) const EXPIRED: Self = Self(1 << 8);
     /// `e`: a key was evicted.
     pub(crate) const EVICTED: Self = Self(1 << 9);
-    /// `t`
-    const STREAM: Self = Self(1 << 10);
+    /// `t`: commands on streams.
+    pub(crate) const STREAM: Self = Self(1 << 10);
     /// `m`: a key was looked up that is not there.
     pub(crate) const KEY_MISS: Self = Self(1 << 11);
     /// `d`

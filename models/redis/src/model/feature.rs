@@ -61,6 +61,18 @@ features! {
     ClientSetInfo: Redis72 | Redis82 | Redis84 | Valkey8 | Valkey9,
         "`CLIENT SETINFO` takes the name and the version of a client library.",
         "replies of Redis 7.2.11";
+    CreatesIdleConsumers: Redis72 | Redis82 | Redis84 | Valkey8 | Valkey9,
+        "A read or a claim creates its consumer even if it gets no entry, and `XINFO` tells when a consumer last got one.",
+        "Redis 7.2.6, `t_stream.c`, `xreadCommand`, `xclaimCommand`, `xinfoCommand`";
+    RepeatsBlockedCommands: Redis72 | Redis82 | Redis84 | Valkey8 | Valkey9,
+        "A blocked command runs again when its key changes. So `XREADGROUP` on a deleted stream ends with `NOGROUP`.",
+        "replies of Redis 7.2.11";
+    ScriptsCallBlockingCommands: Redis72 | Redis82 | Redis84 | Valkey8 | Valkey9,
+        "A script may call `BRPOP` and the like, which then do not wait.",
+        "replies of Redis 7.2.11";
+    ScriptsReadWithBlock: Redis82 | Redis84 | Valkey8 | Valkey9,
+        "A script may call `XREAD` and `XREADGROUP` with `BLOCK`, which then do not wait.",
+        "replies of Redis 8.6.2 and Valkey 9.1.0";
     NamesValkey: Valkey8 | Valkey9,
         "`HELLO` and `INFO` name Valkey, and `redis_version` is 7.2.4.",
         "replies of Valkey 8.1.1 and 9.1.0";

@@ -11,16 +11,25 @@ use smallvec::SmallVec;
 pub(crate) use self::databases::{Database, Databases};
 pub(crate) use self::encoding::Encoding;
 pub use self::hash::{Hash, ListLimits};
+pub(crate) use self::limits::Limits;
+pub(crate) use self::set::Set;
 pub(crate) use self::sorted_set::SortedSet;
 pub(crate) use self::stored::{Stored, Type};
+pub(crate) use self::stream::{
+    Consumer, Entries, Entry as StreamEntry, Group, Pending, Stream, StreamId, Threshold, Trim,
+    radix_tree_nodes,
+};
 use super::usage::{Tracker, Usage};
 use crate::random::Random;
 
 mod databases;
 mod encoding;
 mod hash;
+mod limits;
+mod set;
 mod sorted_set;
 mod stored;
+mod stream;
 
 /// The value of a key that holds a string or a hash.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -60,6 +60,7 @@ mod watched;
 
 use fencepost_core::wire::redis::hex;
 
+pub use self::commands::Missing;
 pub use self::feature::Feature;
 pub use self::installation::Installation;
 pub use self::persistence::SavePoints;

@@ -310,6 +310,9 @@ impl Server {
     }
 
     fn note_changes(&mut self, context: &mut Context<'_>) {
+        for missing in self.engine.data.missing.drain(..) {
+            context.note(missing.into_note());
+        }
         if !self.sessions.has_notes() && !self.engine.has_changes() {
             return;
         }

@@ -49,6 +49,15 @@ pub enum Failure {
         /// The names of the releases that have it.
         fitting: String,
     },
+    /// The user's own code has asked the simulated Redis for something that only a real one has.
+    #[error(
+        "the simulated Redis lacks {what}. Real Redis has it, so this test proves nothing: {next_step}"
+    )]
+    NotSimulated {
+        /// A command, an option or a library of Lua.
+        what: String,
+        next_step: &'static str,
+    },
     /// The shop has no buyers, or more than [`Shop::MAX_BUYERS`].
     #[error("the shop has {buyers} buyers: 1 to {} are accepted", Shop::MAX_BUYERS)]
     Buyers {
@@ -161,6 +170,7 @@ impl Scenario {
                 world.let_skip(skips);
                 world.run_in_steps(next)?
             };
+            self.check_simulated(&run)?;
             let verdict = self.verdict_on(&run);
             Ok(self.outcome(plan, run, verdict))
         })
@@ -179,6 +189,7 @@ impl Scenario {
             let (world, plan) = self.world(seed)?;
             let (ran, place) = quiet::quietly(|| world.run_until_panic(self.current_duration()));
             let (run, panic) = ran?;
+            self.check_simulated(&run)?;
             let mut verdict = self.verdict_on(&run);
             if let Some(panic) = panic {
                 let (message, records) = (message_of(panic.as_ref()), run.history.records());
@@ -214,6 +225,7 @@ impl Scenario {
 
     fn judged(&self, (world, plan): (World, Plan)) -> Result<Outcome, Failure> {
         let run = world.run(self.current_duration())?;
+        self.check_simulated(&run)?;
         let verdict = self.verdict_on(&run);
         Ok(self.outcome(plan, run, verdict))
     }
@@ -269,6 +281,7 @@ impl Scenario {
     ) -> Result<Outcome, Failure> {
         self.attempt(seed, || {
             let run = self.forked_world(seed, at, future)?.run(self.current_duration())?;
+            self.check_simulated(&run)?;
             let verdict = self.verdict_on(&run);
             Ok(Outcome { fork: Some((at, future)), ..Outcome::of(run, verdict) })
         })

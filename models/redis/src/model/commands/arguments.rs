@@ -39,6 +39,28 @@ pub(crate) fn not_negative(argument: &[u8], error: &'static str) -> Result<i64, 
     parse_i64(argument).filter(|number| *number >= 0).ok_or(Reply::error(error))
 }
 
+/// The error for a number of keys that is not above zero.
+pub(super) const NO_KEYS: &str = "ERR numkeys should be greater than 0";
+
+/// Reads an argument as a count above zero. `error` answers any other one.
+pub(super) fn positive(argument: &[u8], error: &'static str) -> Result<usize, Reply> {
+    parse_i64(argument).filter(|number| *number > 0).map(all_if_zero).ok_or(Reply::error(error))
+}
+
+/// A count that is not negative, and for which 0 stands for no limit.
+pub(super) fn all_if_zero(count: i64) -> usize {
+    usize::try_from(count).ok().filter(|count| *count > 0).unwrap_or(usize::MAX)
+}
+
+/// Reads a timeout in milliseconds. Source: `timeout.c`, `getTimeoutFromObjectOrReply`.
+pub(crate) fn timeout_in_ms(argument: &[u8]) -> Result<i64, Reply> {
+    match parse_i64(argument) {
+        Some(timeout_ms @ 0..) => Ok(timeout_ms),
+        Some(_) => Err(Reply::error("ERR timeout is negative")),
+        None => Err(Reply::error("ERR timeout is not an integer or out of range")),
+    }
+}
+
 /// The places of elements from one index to another, both included. A negative index counts from the
 /// end, -1 is the last element.
 ///

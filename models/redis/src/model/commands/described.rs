@@ -13,12 +13,13 @@ use crate::model::engine::Data;
 use crate::model::resp::Reply;
 
 /// The words for flags, as far as the model has them and Redis tells them.
-const WORDS: [(Flags, &str); 9] = [
+const WORDS: [(Flags, &str); 10] = [
     (Flags::WRITE, "write"),
     (Flags::READONLY, "readonly"),
     (Flags::DENYOOM, "denyoom"),
     (Flags::PUBSUB, "pubsub"),
     (Flags::NOSCRIPT, "noscript"),
+    (Flags::BLOCKING, "blocking"),
     (Flags::LOADING, "loading"),
     (Flags::STALE, "stale"),
     (Flags::NO_AUTH, "no_auth"),
@@ -57,7 +58,7 @@ pub(super) fn get_keys(data: &mut Data, arguments: &[Bytes]) -> Reply {
     let keys = command.keys.keys(asked).map(|key| Reply::Bulk(Bytes::copy_from_slice(key)));
     let keys: Vec<Reply> = keys.collect();
     // A script may have none: `no_mandatory_keys`.
-    if keys.is_empty() && !matches!(command.keys, KeySpec::Counted { .. }) {
+    if keys.is_empty() && !command.full_name.starts_with("eval") {
         return Reply::error("ERR Invalid arguments specified for command");
     }
     Reply::Array(keys)
@@ -73,9 +74,9 @@ fn described(command: &Command, release: Release) -> Reply {
     let (first, last, step) = match command.keys {
         KeySpec::Range { first, last, step } => (first, last as i64, step),
         KeySpec::OneOrListed { at } => (at, at as i64, 1),
-        KeySpec::None | KeySpec::Counted { .. } => (0, 0, 0),
+        KeySpec::None | KeySpec::Counted { .. } | KeySpec::Streams { .. } => (0, 0, 0),
     };
-    if matches!(command.keys, KeySpec::Counted { .. } | KeySpec::OneOrListed { .. }) {
+    if !matches!(command.keys, KeySpec::None | KeySpec::Range { .. }) {
         flags.push(Reply::status("movablekeys"));
     }
     Reply::Array(vec![

@@ -35,6 +35,8 @@ impl Flags {
     pub(crate) const TOUCHES_ARBITRARY_KEYS: Self = Self(1 << 9);
     /// Is about channels. A client of a cluster finds the node for such a command by its channel.
     pub(crate) const PUBSUB: Self = Self(1 << 10);
+    /// May wait for an element. From Redis 7.2 on, scripts may call it.
+    pub(crate) const BLOCKING: Self = Self(1 << 11);
 
     pub(crate) const fn and(self, other: Self) -> Self {
         Self(self.0 | other.0)
@@ -61,6 +63,7 @@ impl Flags {
 }
 
 const LOADING_STALE: Flags = Flags::LOADING.and(Flags::STALE);
+const WAITS_TO_WRITE: Flags = Flags::WRITE.and(Flags::BLOCKING);
 const NO_SCRIPT_ALWAYS: Flags = LOADING_STALE.and(Flags::NOSCRIPT);
 
 /// The commands with the same flags, the containers with their subcommands.
@@ -69,6 +72,7 @@ const LISTED: Groups<Flags> = &[
     (Flags::NONE, &[
         "client", "config", "function", "latency", "memory", "memory|doctor", "memory|malloc-stats",
         "memory|purge", "memory|stats", "object", "ping", "pubsub", "script", "slowlog",
+        "xgroup", "xinfo",
     ]),
     (Flags::WRITE, &[
         "del", "expire", "expireat", "flushall", "flushdb", "getdel", "getex", "hdel", "lpop",
@@ -77,12 +81,22 @@ const LISTED: Groups<Flags> = &[
         "zremrangebyrank", "zremrangebyscore",
     ]),
     (Flags::WRITE, &["delex", "delifeq"]),
-    (Flags::WRITE.and(Flags::NOSCRIPT), &["blpop", "function|flush"]),
+    (Flags::WRITE, &[
+        "lmpop", "smove", "spop", "srem", "xack", "xautoclaim", "xclaim", "xdel",
+        "xgroup|delconsumer", "xgroup|destroy", "xgroup|setid", "xtrim",
+    ]),
+    (Flags::WRITE.and(Flags::NOSCRIPT), &["function|flush"]),
+    (WAITS_TO_WRITE, &["blmpop", "xreadgroup"]),
+    (WAITS_TO_WRITE.and(Flags::NOSCRIPT), &["blpop", "brpop", "bzpopmax", "bzpopmin"]),
+    (WAITS_TO_WRITE.and(Flags::NOSCRIPT).and(Flags::DENYOOM), &["blmove", "brpoplpush"]),
+    (Flags::READONLY.and(Flags::BLOCKING), &["xread"]),
     (Flags::WRITE.and(Flags::DENYOOM), &[
         "append", "copy", "decr", "decrby", "getset", "hincrby", "hincrbyfloat", "hmset", "hset",
         "hsetnx", "incr", "incrby", "incrbyfloat", "linsert", "lmove", "lpush", "lpushx", "lset",
         "mset", "msetnx", "psetex", "restore", "restore-asking", "rpoplpush", "rpush", "rpushx",
         "set", "setbit", "setex", "setnx", "setrange", "sort", "zadd", "zincrby",
+        "sadd", "sdiffstore", "sinterstore", "sunionstore", "xadd", "xgroup|create",
+        "xgroup|createconsumer", "xsetid",
     ]),
     (Flags::READONLY, &[
         "dbsize", "dump", "exists", "expiretime", "get", "getbit", "getrange", "hexists", "hget",
@@ -92,6 +106,9 @@ const LISTED: Groups<Flags> = &[
         "pttl", "sort_ro", "strlen", "substr", "touch", "ttl", "type", "zcard", "zcount",
         "zlexcount", "zmscore", "zrange", "zrangebylex", "zrangebyscore", "zrank", "zrevrange",
         "zrevrangebylex", "zrevrangebyscore", "zrevrank", "zscan", "zscore",
+        "scard", "sdiff", "sinter", "sintercard", "sismember", "smembers", "smismember",
+        "srandmember", "sscan", "sunion", "xinfo|consumers", "xinfo|groups", "xinfo|stream", "xlen",
+        "xpending", "xrange", "xrevrange",
     ]),
     (Flags::READONLY.and(Flags::TOUCHES_ARBITRARY_KEYS), &["randomkey", "scan"]),
     (Flags::READONLY.and(Flags::STALE).and(Flags::NOSCRIPT), &["eval_ro", "evalsha_ro"]),
@@ -107,7 +124,7 @@ const LISTED: Groups<Flags> = &[
         "command|getkeysandflags", "command|help", "command|info", "command|list", "config|help",
         "echo", "info", "lastsave", "latency|help", "memory|help", "object|help",
         "pubsub|help", "script|help", "select", "slowlog|get",
-        "slowlog|help", "slowlog|len", "slowlog|reset", "time",
+        "slowlog|help", "slowlog|len", "slowlog|reset", "time", "xgroup|help", "xinfo|help",
     ]),
     (LOADING_STALE.and(Flags::PUBSUB), &[
         "pubsub|channels", "pubsub|numpat", "pubsub|numsub", "pubsub|shardchannels",

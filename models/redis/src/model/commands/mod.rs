@@ -4,7 +4,9 @@
 //! Source of names, arities and flags: Redis 7.0.15, `src/commands/*.json`.
 
 mod arguments;
+mod blocking;
 mod described;
+mod draw;
 mod expiry;
 mod flags;
 mod functions;
@@ -12,20 +14,26 @@ mod hashes;
 mod keys;
 pub(super) mod listed;
 mod lists;
+mod missing;
 mod scripting;
 mod server;
+mod sets;
 mod sorted_sets;
+mod streams;
 mod strings;
 mod table;
 
 use bytes::Bytes;
 pub(crate) use flags::Flags;
 
-use self::arguments::{INT_RANGE, NOT_AN_INTEGER, database, float, places};
+use self::arguments::{
+    INT_RANGE, NO_KEYS, NOT_AN_INTEGER, all_if_zero, database, float, places, positive,
+};
 pub(super) use self::arguments::{
-    NOT_NEGATIVE, integer, integer_in, is_option, not_negative, printed,
+    NOT_NEGATIVE, integer, integer_in, is_option, not_negative, printed, timeout_in_ms,
 };
 pub(crate) use self::keys::dump;
+pub use self::missing::Missing;
 pub(crate) use self::table::{COMMANDS, session};
 use super::cluster::KeySpec;
 use super::engine::{Data, Engine};
@@ -98,6 +106,9 @@ pub(crate) enum NotForScripts {
 /// The error for an unknown command in a script.
 pub(crate) const UNKNOWN_TO_SCRIPTS: &[u8] = b"Unknown Redis command called from script";
 
+/// The error for a command that no script may call.
+pub(crate) const FORBIDDEN_TO_SCRIPTS: &[u8] = b"This Redis command is not allowed from script";
+
 /// Finds a client's command.
 ///
 /// # Errors
@@ -131,7 +142,12 @@ pub(crate) fn find_for_script(arguments: &[Bytes]) -> Result<DataCommand, NotFor
         return Err(NotForScripts::Arity);
     }
     match row.handler {
-        Handler::Data(run) if !row.flags.any_of(Flags::NOSCRIPT) => Ok(DataCommand { row, run }),
+        // Whether a script may call a blocking command depends on the release of its server.
+        Handler::Data(run)
+            if row.flags.any_of(Flags::BLOCKING) || !row.flags.any_of(Flags::NOSCRIPT) =>
+        {
+            Ok(DataCommand { row, run })
+        }
         _ => Err(NotForScripts::Forbidden),
     }
 }
@@ -238,6 +254,10 @@ pub(crate) const LOADING: Reply = Reply::error("LOADING Redis is loading the dat
 
 pub(super) const SYNTAX_ERROR: Reply = Reply::error("ERR syntax error");
 
+pub(super) const fn word(word: &'static str) -> Bytes {
+    Bytes::from_static(word.as_bytes())
+}
+
 /// The two integers that stand for no and yes.
 fn yes_or_no(yes: bool) -> Reply {
     Reply::Int(i64::from(yes))
@@ -262,8 +282,12 @@ pub(super) fn count(number: usize) -> Reply {
 ///
 /// Source: `networking.c`, `addReplyErrorFormatInternal`.
 pub(crate) fn error(text: impl AsRef<[u8]>) -> Reply {
-    let mut line = b"ERR ".to_vec();
-    line.extend_from_slice(text.as_ref());
+    coded_error("ERR", text)
+}
+
+/// Like [`error`], with another code.
+fn coded_error(code: &str, text: impl AsRef<[u8]>) -> Reply {
+    let mut line = [code.as_bytes(), b" ", text.as_ref()].concat();
     for byte in &mut line {
         if matches!(*byte, b'\r' | b'\n') {
             *byte = b' ';
@@ -327,7 +351,7 @@ mod tests {
 
     #[test]
     fn help_has_one_line_for_each_subcommand() {
-        for name in ["memory", "object", "script"] {
+        for name in ["memory", "object", "script", "xgroup", "xinfo"] {
             let wall = crate::time::Wall::default();
             let reply = Engine::default().execute(&[name.into(), "help".into()], wall);
             let Reply::Array(lines) = reply else { panic!("{reply:?}") };

@@ -53,10 +53,17 @@ fn run_read_only(engine: &mut Engine, arguments: &[Bytes], runner: Runner) -> Re
 
 fn by_source(engine: &mut Engine, arguments: &[Bytes]) -> Result<Reply, Reply> {
     let keys = key_count(arguments)?;
-    let digest = engine.scripts.load(&arguments[1])?;
+    let digest = compile(engine, &arguments[1])?;
     let Engine { scripts, data, .. } = engine;
     unless_stale(data)?;
     scripts.run(data, digest, keys, &arguments[3..]).ok_or(NO_SCRIPT)
+}
+
+fn compile(engine: &mut Engine, source: &Bytes) -> Result<Digest, Reply> {
+    if source.starts_with(b"#!lua") {
+        engine.data.lacks("`#!lua` in the first line of a script");
+    }
+    engine.scripts.load(source)
 }
 
 /// Redis looks at the length of the digest first, then at the number of keys, then for the script.
@@ -90,7 +97,7 @@ fn key_count(arguments: &[Bytes]) -> Result<usize, Reply> {
 
 /// `SCRIPT LOAD script`
 pub(super) fn load(engine: &mut Engine, arguments: &[Bytes]) -> Reply {
-    match engine.scripts.load(&arguments[2]) {
+    match compile(engine, &arguments[2]) {
         Ok(digest) => Reply::Bulk(digest.to_hex()),
         Err(reply) => reply,
     }

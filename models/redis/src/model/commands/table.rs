@@ -4,7 +4,8 @@ use bytes::Bytes;
 
 use super::{Command, DataHandler, Flags, Handler, key, unknown_command};
 use super::{
-    described, expiry, functions, hashes, keys, lists, scripting, server, sorted_sets, strings,
+    blocking, described, expiry, functions, hashes, keys, lists, scripting, server, sets,
+    sorted_sets, streams, strings,
 };
 use crate::model::Feature;
 use crate::model::cluster::KeySpec;
@@ -12,7 +13,7 @@ use crate::model::engine::Engine;
 use crate::model::resp::Reply;
 use crate::model::session::{
     self, SessionHandler, client, cluster, config, debug, following, greeting, info, migrate,
-    popping, pubsub, replicas, saving, transaction,
+    pubsub, replicas, saving, transaction,
 };
 
 const fn row_of(
@@ -72,7 +73,13 @@ pub(crate) static COMMANDS: &[Command] = &[
     session("asking", "asking", 1, cluster::asking),
     session("auth", "auth", -2, greeting::auth),
     session("bgsave", "bgsave", -1, saving::bgsave),
-    session("blpop", "blpop", -3, popping::blpop),
+    data("blmove", 6, blocking::blmove),
+    data("blmpop", -5, blocking::blmpop),
+    data("blpop", -3, blocking::blpop),
+    data("brpop", -3, blocking::brpop),
+    data("brpoplpush", 4, blocking::brpoplpush),
+    data("bzpopmax", -3, blocking::bzpopmax),
+    data("bzpopmin", -3, blocking::bzpopmin),
     container("client", client::SUBCOMMANDS),
     session("cluster", "cluster", -2, cluster::cluster),
     row_of(
@@ -151,6 +158,7 @@ pub(crate) static COMMANDS: &[Command] = &[
     data("linsert", 5, lists::linsert),
     data("llen", 2, lists::llen),
     data("lmove", 5, lists::lmove),
+    data("lmpop", -4, blocking::lmpop),
     data("lpop", -2, lists::lpop),
     data("lpos", -3, lists::lpos),
     data("lpush", -3, lists::lpush),
@@ -219,8 +227,10 @@ pub(crate) static COMMANDS: &[Command] = &[
     data("rpoplpush", 3, lists::rpoplpush),
     data("rpush", -3, lists::rpush),
     data("rpushx", -3, lists::rpushx),
+    data("sadd", -3, sets::sadd),
     session("save", "save", 1, saving::save),
     data("scan", -2, keys::scan),
+    data("scard", 2, sets::scard),
     container(
         "script",
         &[
@@ -231,18 +241,33 @@ pub(crate) static COMMANDS: &[Command] = &[
             engine("load", "script|load", 3, scripting::load),
         ],
     ),
+    data("sdiff", -2, sets::sdiff),
+    data("sdiffstore", -3, sets::sdiffstore),
     data("select", 2, server::select),
     data("set", -3, strings::set),
     data("setbit", 4, strings::setbit),
     data("setex", 4, strings::setex),
     data("setnx", 3, strings::setnx),
     data("setrange", 4, strings::setrange),
+    data("sinter", -2, sets::sinter),
+    data("sintercard", -3, sets::sintercard),
+    data("sinterstore", -3, sets::sinterstore),
+    data("sismember", 3, sets::sismember),
     session("slaveof", "slaveof", 3, following::replicaof),
+    data("smembers", 2, sets::smembers),
+    data("smismember", -3, sets::smismember),
+    data("smove", 4, sets::smove),
+    data("spop", -2, sets::spop),
     data("spublish", 3, pubsub::spublish),
+    data("srandmember", -2, sets::srandmember),
+    data("srem", -3, sets::srem),
+    data("sscan", -3, keys::sscan),
     session("ssubscribe", "ssubscribe", -2, pubsub::ssubscribe),
     data("strlen", 2, strings::strlen),
     session("subscribe", "subscribe", -2, pubsub::subscribe),
     data("substr", 4, strings::getrange),
+    data("sunion", -2, sets::sunion),
+    data("sunionstore", -3, sets::sunionstore),
     session("sunsubscribe", "sunsubscribe", -1, pubsub::sunsubscribe),
     data("swapdb", 3, server::swapdb),
     data("time", 1, server::time),
@@ -255,6 +280,39 @@ pub(crate) static COMMANDS: &[Command] = &[
     session("wait", "wait", 3, session::wait),
     session("waitaof", "waitaof", 4, session::waitaof).with(Feature::WaitAof),
     session("watch", "watch", -2, transaction::watch),
+    data("xack", -4, streams::xack),
+    data("xadd", -5, streams::xadd),
+    data("xautoclaim", -6, streams::xautoclaim),
+    data("xclaim", -6, streams::xclaim),
+    data("xdel", -3, streams::xdel),
+    container(
+        "xgroup",
+        &[
+            data_part("create", "xgroup|create", -5, streams::create),
+            data_part("createconsumer", "xgroup|createconsumer", 5, streams::create_consumer),
+            data_part("delconsumer", "xgroup|delconsumer", 5, streams::delete_consumer),
+            data_part("destroy", "xgroup|destroy", 4, streams::destroy),
+            data_part("help", "xgroup|help", 2, streams::group_help),
+            data_part("setid", "xgroup|setid", -5, streams::set_id),
+        ],
+    ),
+    container(
+        "xinfo",
+        &[
+            data_part("consumers", "xinfo|consumers", 4, streams::consumers),
+            data_part("groups", "xinfo|groups", 3, streams::groups),
+            data_part("help", "xinfo|help", 2, streams::info_help),
+            data_part("stream", "xinfo|stream", -3, streams::stream),
+        ],
+    ),
+    data("xlen", 2, streams::xlen),
+    data("xpending", -3, streams::xpending),
+    data("xrange", -4, streams::xrange),
+    data("xread", -4, streams::xread),
+    data("xreadgroup", -7, streams::xreadgroup),
+    data("xrevrange", -4, streams::xrevrange),
+    data("xsetid", -3, streams::xsetid),
+    data("xtrim", -4, streams::xtrim),
     data("zadd", -4, sorted_sets::zadd),
     data("zcard", 2, sorted_sets::zcard),
     data("zcount", 4, sorted_sets::zcount),

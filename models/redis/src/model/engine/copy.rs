@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
+use crate::model::commands::{dump, word};
 use crate::model::keyspace::{Database, Databases, Keyspace, Stored, Value};
 
 /// The commands that set all keys of all databases, in the order of their names.
@@ -30,7 +31,8 @@ fn set(keyspace: &Keyspace, key: &Bytes) -> Option<Arc<[Bytes]>> {
     let with_elements = |command, elements: &mut dyn Iterator<Item = Bytes>| {
         [word(command), key.clone()].into_iter().chain(elements).collect()
     };
-    Some(match keyspace.find(key)? {
+    let value = keyspace.find(key)?;
+    Some(match value {
         Stored::Value(Value::String(value)) => Arc::from([word("SET"), key.clone(), value.clone()]),
         Stored::Value(Value::Hash(hash)) => {
             let mut fields = hash.iter().flat_map(|(field, value)| [field.clone(), value.clone()]);
@@ -42,9 +44,8 @@ fn set(keyspace: &Keyspace, key: &Bytes) -> Option<Arc<[Bytes]>> {
                 set.iter().flat_map(|(member, score)| [score.to_bytes(), member.clone()]);
             with_elements("ZADD", &mut pairs)
         }
+        Stored::Set(set) => with_elements("SADD", &mut set.iter()),
+        // No other command sets the times of consumers, or the nodes.
+        Stored::Stream(_) => Arc::from([word("RESTORE"), key.clone(), word("0"), dump(value)]),
     })
-}
-
-const fn word(word: &'static str) -> Bytes {
-    Bytes::from_static(word.as_bytes())
 }

@@ -3,6 +3,8 @@
 //! Each change counts as a modification, marks the watchers of the key, is recorded and publishes
 //! its event. The commands do none of this themselves.
 
+use std::borrow::Borrow;
+
 use bytes::Bytes;
 
 use super::{Access, Change, Data};
@@ -73,6 +75,31 @@ impl Data {
         if is_gone {
             self.publish(EventClasses::GENERIC, "del", key);
         }
+    }
+
+    /// Makes a key hold a collection without an expiry, in place of what it holds.
+    pub(crate) fn replace_collection(
+        &mut self,
+        key: &Bytes,
+        collection: Stored,
+        class: EventClasses,
+        event: &'static str,
+    ) {
+        self.publish_if_new(key);
+        self.keyspace.replace(key, collection, None, &self.tracker);
+        self.collection_modified(key, 1, class, event);
+    }
+
+    /// Records a modification of a stream that leaves its entries alone. Clients that watch the key
+    /// do not hear of it.
+    pub(crate) fn stream_changed(&mut self, key: &Bytes, event: &'static str) {
+        self.count_changes(1);
+        self.publish(EventClasses::STREAM, event, key);
+    }
+
+    /// Counts modifications of pending entries, which have no event either.
+    pub(crate) const fn count_changes(&mut self, changes: usize) {
+        self.dirty += changes as u64;
     }
 
     pub(crate) fn set_expiry(&mut self, key: &Bytes, at_ms: i64) {
@@ -196,6 +223,9 @@ impl Data {
             }
         }
         self.keyspace.swap(one, other);
+        if let Some(ready) = &mut self.ready {
+            ready.is_swapped = true;
+        }
     }
 
     /// Notes the current state of all keys.
@@ -250,6 +280,10 @@ impl Data {
             Stored::Value(Value::Hash(hash)) => listed(hash.iter().map(|(name, _)| name)),
             Stored::List(list) => listed(list.iter()),
             Stored::SortedSet(set) => listed(set.iter().map(|(member, _)| member)),
+            Stored::Set(set) => listed(set.iter()),
+            Stored::Stream(stream) => {
+                listed(stream.entries.iter().map(|entry| entry.id.to_bytes()))
+            }
         };
         Some(Change::Set { key: key.clone(), value, expires_at_ms: self.keyspace.expiry(key) })
     }
@@ -268,17 +302,18 @@ impl Data {
 
 /// Returns the first elements of a collection, which stand for its value. In Redisson's `RLock`,
 /// the field of the hash is the owner.
-fn listed<'a>(mut elements: impl Iterator<Item = &'a Bytes>) -> Bytes {
+fn listed(mut elements: impl Iterator<Item = impl Borrow<Bytes>>) -> Bytes {
     /// A lock has few; what has more is none, and is not worth a long line.
     const SHOWN_MAX: usize = 8;
     let (Some(first), Some(second)) = (match (elements.next(), elements.next()) {
-        (Some(only), None) => return only.clone(),
+        (Some(only), None) => return only.borrow().clone(),
         two => two,
     }) else {
         return Bytes::new();
     };
     let rest = elements.by_ref().take(SHOWN_MAX - 2);
-    let mut shown: Vec<&[u8]> = [first, second].into_iter().chain(rest).map(|it| &it[..]).collect();
+    let kept: Vec<_> = [first, second].into_iter().chain(rest).collect();
+    let mut shown: Vec<&[u8]> = kept.iter().map(|it| &it.borrow()[..]).collect();
     if elements.next().is_some() {
         shown.push(b"...");
     }

@@ -1,6 +1,6 @@
 //! The encodings in which Redis stores values.
 
-use super::{Origin, Stored, Value};
+use super::{Origin, Set, Stored, Value};
 use crate::model::number::parse_i64;
 
 /// How a value is stored. Source: `server.h`, `OBJ_ENCODING_*`.
@@ -14,12 +14,15 @@ pub(crate) enum Encoding {
     Raw,
     /// A hash or a sorted set as a list.
     ListPack,
-    /// A hash as a table.
+    /// A hash or a set as a table.
     HashTable,
     /// A list of lists.
     QuickList,
     /// A sorted set as a table.
     SkipList,
+    /// A set as an array of integers.
+    IntSet,
+    Stream,
 }
 
 /// The longest string that lies in one piece with its object. Source: `object.c`,
@@ -32,10 +35,12 @@ impl Encoding {
         match value {
             Stored::Value(Value::String(string)) => Self::of_string(string, origin),
             Stored::Value(Value::Hash(hash)) if hash.is_list() => Self::ListPack,
-            Stored::Value(Value::Hash(_)) => Self::HashTable,
+            Stored::Value(Value::Hash(_)) | Stored::Set(Set::Table(_)) => Self::HashTable,
             Stored::List(_) => Self::QuickList,
             Stored::SortedSet(set) if set.is_list() => Self::ListPack,
             Stored::SortedSet(_) => Self::SkipList,
+            Stored::Set(Set::Integers(_)) => Self::IntSet,
+            Stored::Stream(_) => Self::Stream,
         }
     }
 
@@ -59,6 +64,8 @@ impl Encoding {
             Self::HashTable => "hashtable",
             Self::QuickList => "quicklist",
             Self::SkipList => "skiplist",
+            Self::IntSet => "intset",
+            Self::Stream => "stream",
         }
     }
 }

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use bytes::Bytes;
 
-use super::{Hash, SortedSet, Value};
+use super::{Hash, Set, SortedSet, Stream, Value};
 
 /// The value of a key, of any type.
 ///
@@ -17,6 +17,8 @@ pub(crate) enum Stored {
     List(VecDeque<Bytes>),
     /// A sorted set.
     SortedSet(Box<SortedSet>),
+    Set(Set),
+    Stream(Box<Stream>),
 }
 
 impl From<Value> for Stored {
@@ -32,16 +34,19 @@ impl Stored {
             Self::Value(value) => value.type_name(),
             Self::List(_) => "list",
             Self::SortedSet(_) => "zset",
+            Self::Set(_) => "set",
+            Self::Stream(_) => "stream",
         }
     }
 
     /// True when a key cannot hold it: a collection without elements.
     pub(crate) fn is_empty(&self) -> bool {
         match self {
-            Self::Value(Value::String(_)) => false,
+            Self::Value(Value::String(_)) | Self::Stream(_) => false,
             Self::Value(Value::Hash(hash)) => hash.is_empty(),
             Self::List(list) => list.is_empty(),
             Self::SortedSet(set) => set.is_empty(),
+            Self::Set(set) => set.is_empty(),
         }
     }
 }
@@ -74,4 +79,6 @@ types! {
     Hash: Stored::Value(Value::Hash(hash)) => hash,
     VecDeque<Bytes>: Stored::List(list) => list,
     SortedSet: Stored::SortedSet(set) => set,
+    Set: Stored::Set(set) => set,
+    Stream: Stored::Stream(stream) => stream,
 }

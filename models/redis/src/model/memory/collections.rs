@@ -1,13 +1,14 @@
-//! The size of lists and sorted sets in memory, in bytes.
+//! The size of lists, sets, sorted sets and streams in memory, in bytes.
 
 use std::collections::VecDeque;
 
 use bytes::Bytes;
 
 use super::weight::{
-    DICT_BYTES, ENTRY_BYTES, listpack_bytes, listpack_entry_bytes, string_bytes, table_bytes,
+    DICT_BYTES, ENTRY_BYTES, allocated, listpack_bytes, listpack_entry_bytes, string_bytes,
+    table_bytes,
 };
-use crate::model::keyspace::SortedSet;
+use crate::model::keyspace::{Group, Set, SortedSet, Stream, StreamId, radix_tree_nodes};
 use crate::model::number::Double;
 
 pub(super) fn list_bytes(list: &VecDeque<Bytes>) -> u64 {
@@ -56,3 +57,55 @@ pub(super) fn sorted_set_bytes(set: &SortedSet) -> u64 {
 
 /// Source: `server.h`, `zskiplistNode`: 24 bytes and one level of 16, in a class of 48.
 const NODE_BYTES: u64 = 48;
+
+/// All integers of an array have the width of the widest one. Redis does not narrow it again when
+/// that one is removed. Source: `intset.h`, `intset`; `intset.c`, `_intsetValueEncoding`.
+pub(super) fn set_bytes(set: &Set) -> u64 {
+    const HEADER_BYTES: u64 = 8;
+    let width = |number: &i64| match number {
+        -32_768..=32_767 => 2,
+        -2_147_483_648..=2_147_483_647 => 4,
+        _ => 8,
+    };
+    match set {
+        Set::Integers(numbers) => {
+            let widest = numbers.iter().map(width).max().unwrap_or(0);
+            allocated(HEADER_BYTES + widest * numbers.len() as u64)
+        }
+        Set::Table(table) => {
+            let members: u64 = table.iter().map(|it| ENTRY_BYTES + string_bytes(it.len())).sum();
+            DICT_BYTES + table_bytes(table.len()) + members
+        }
+    }
+}
+
+/// Radix trees lead to the nodes of a stream, and to the pending entries of each group and consumer.
+///
+/// Source: `object.c`, `objectComputeSize`; `stream.h` for the sizes.
+pub(super) fn stream_bytes(stream: &Stream, tree_node_bytes: u64) -> u64 {
+    const STREAM_BYTES: u64 = 80;
+    const GROUP_BYTES: u64 = 40;
+    const CONSUMER_BYTES: u64 = 24;
+    const PENDING_BYTES: u64 = 24;
+    const ID_BYTES: u64 = 16;
+    /// The room that the last node has from its start. Source: `STREAM_LISTPACK_MAX_PRE_ALLOCATE`.
+    const LAST_NODE_BYTES: u64 = 4096;
+    let tree = |ids: Vec<StreamId>| {
+        ids.len() as u64 * ID_BYTES + radix_tree_nodes(ids.into_iter()) * tree_node_bytes
+    };
+    let group = |group: &Group| {
+        let consumer = |name: &Bytes| {
+            let ids = group.pending_of(name).map(|(id, _)| *id).collect();
+            CONSUMER_BYTES + name.len() as u64 + tree(ids)
+        };
+        let pending = group.pending.len() as u64 * PENDING_BYTES;
+        let consumers: u64 = group.consumers.keys().map(consumer).sum();
+        GROUP_BYTES + tree(group.pending.keys().copied().collect()) + pending + consumers
+    };
+    let (ids, mut sizes): (Vec<_>, Vec<_>) = stream.entries.nodes().unzip();
+    if let Some(last) = sizes.last_mut() {
+        *last = LAST_NODE_BYTES.max(*last);
+    }
+    let nodes: u64 = sizes.into_iter().map(allocated).sum();
+    STREAM_BYTES + tree(ids) + nodes + stream.groups.values().map(group).sum::<u64>()
+}

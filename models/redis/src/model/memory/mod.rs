@@ -20,7 +20,7 @@ mod ledger;
 mod pool;
 mod weight;
 
-pub(crate) use self::weight::{EMPTY_SERVER_BYTES, usage_bytes, used_bytes};
+pub(crate) use self::weight::{EMPTY_SERVER_BYTES, listpack_entry_bytes, usage_bytes, used_bytes};
 
 use std::iter;
 

@@ -6,8 +6,8 @@
 
 use bytes::Bytes;
 
-use super::collections::{list_bytes, listpacks, sorted_set_bytes};
-use crate::model::keyspace::{Databases, Encoding, Hash, Keyspace, Origin, Stored, Value};
+use super::collections::{list_bytes, listpacks, set_bytes, sorted_set_bytes, stream_bytes};
+use crate::model::keyspace::{Databases, Encoding, Hash, Keyspace, Origin, Set, Stored, Value};
 use crate::model::number::parse_i64;
 
 /// The memory of a Redis without keys and clients: `used_memory_startup` of `INFO memory`.
@@ -73,6 +73,8 @@ pub(crate) fn usage_bytes(key: &[u8], value: &Stored, origin: Origin, samples: u
     const DICT: u64 = 56;
     /// Source: `quicklist.h`: the size of `quicklist`, and of `quicklistNode`.
     const QUICKLIST: u64 = 40;
+    /// Source: `object.c`, `streamRadixTreeMemoryUsage`, which guesses 30 words for each node.
+    const TREE_NODE: u64 = 4 + 30 * 8;
     let value = match value {
         Stored::Value(Value::String(text)) => text_bytes(text, Encoding::of_string(text, origin)),
         Stored::Value(Value::Hash(hash)) if hash.is_list() => OBJECT_BYTES + hash_bytes(hash),
@@ -85,6 +87,14 @@ pub(crate) fn usage_bytes(key: &[u8], value: &Stored, origin: Origin, samples: u
             let miscount = (DICT_BYTES - DICT) + (ENTRY_BYTES - ENTRY) * set.len() as u64;
             OBJECT_BYTES + sorted_set_bytes(set) - miscount
         }
+        Stored::Set(set @ Set::Integers(_)) => OBJECT_BYTES + set_bytes(set),
+        Stored::Set(Set::Table(table)) => {
+            let sampled = table.iter().take(samples).map(|it| string_bytes(it.len()) + ENTRY);
+            let seen = samples.min(table.len()) as u64;
+            let members = sampled.sum::<u64>() * table.len() as u64 / seen.max(1);
+            OBJECT_BYTES + DICT + table_bytes(table.len()) + members
+        }
+        Stored::Stream(stream) => OBJECT_BYTES + stream_bytes(stream, TREE_NODE),
         Stored::Value(Value::Hash(hash)) => {
             let weight = |(field, value): (&Bytes, &Bytes)| {
                 string_bytes(field.len()) + string_bytes(value.len()) + ENTRY
@@ -99,6 +109,8 @@ pub(crate) fn usage_bytes(key: &[u8], value: &Stored, origin: Origin, samples: u
 }
 
 fn value_bytes(value: &Stored) -> u64 {
+    /// Source: `rax.h`, `raxNode`: a header, some bytes of the key and a pointer.
+    const TREE_NODE_BYTES: u64 = 16;
     match value {
         // The account of all keys does not know where each comes from.
         Stored::Value(Value::String(text)) => {
@@ -107,6 +119,8 @@ fn value_bytes(value: &Stored) -> u64 {
         Stored::Value(Value::Hash(hash)) => OBJECT_BYTES + hash_bytes(hash),
         Stored::List(list) => OBJECT_BYTES + list_bytes(list),
         Stored::SortedSet(set) => OBJECT_BYTES + sorted_set_bytes(set),
+        Stored::Set(set) => OBJECT_BYTES + set_bytes(set),
+        Stored::Stream(stream) => OBJECT_BYTES + stream_bytes(stream, TREE_NODE_BYTES),
     }
 }
 
@@ -139,7 +153,7 @@ pub(super) fn listpack_bytes(entries: u64) -> u64 {
 /// A header, the word, and how long both are, to be read backwards.
 ///
 /// Source: `listpack.c`, `lpEncodeGetType` and `lpEncodeBacklen`.
-pub(super) fn listpack_entry_bytes(word: &[u8]) -> u64 {
+pub(crate) fn listpack_entry_bytes(word: &[u8]) -> u64 {
     let encoded = match parse_i64(word) {
         Some(0..=127) => 1,
         Some(-4096..=4095) => 2,
@@ -176,7 +190,7 @@ pub(super) fn string_bytes(length: usize) -> u64 {
 
 /// The size class that an allocation falls into: 8, multiples of 16 up to 128, then four to each
 /// doubling. Source: jemalloc's manual, "Size classes", for a quantum of 16 bytes.
-fn allocated(bytes: u64) -> u64 {
+pub(super) fn allocated(bytes: u64) -> u64 {
     match bytes {
         0..=8 => 8,
         9..=128 => bytes.next_multiple_of(16),

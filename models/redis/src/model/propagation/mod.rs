@@ -2,7 +2,7 @@
 //!
 //! The server does not pass on the commands of its clients unchanged. It passes on commands that
 //! have the same effect at any time and on any server: dates instead of times to live, results
-//! instead of sums of decimal fractions, effects instead of scripts, and a `DEL` for each key that
+//! instead of sums of decimal fractions, effects instead of scripts, random draws and deliveries, and a `DEL` for each key that
 //! expired or was evicted.
 //!
 //! A consumer takes the stream with [`Propagation::take`]. Each command names its database. The
@@ -52,6 +52,8 @@ pub(crate) struct Propagation {
     listeners: Listeners,
     /// The command that is being carried out is to be passed on to these whatever it changes.
     forced: Option<Consumers>,
+    /// The command that is being carried out has named the commands that stand for it.
+    is_replaced: bool,
     /// The effects of the current command, script or transaction.
     unit: Vec<Passed>,
     ready: Vec<Passed>,
@@ -96,6 +98,23 @@ impl Propagation {
             let is_for_replicas_alone = consumers == Consumers::ReplicasAlone;
             self.unit.push(Passed { database, arguments, is_for_replicas_alone });
         }
+    }
+
+    /// Adds commands in place of the one that is being carried out.
+    pub(crate) fn replace(
+        &mut self,
+        database: Database,
+        commands: impl IntoIterator<Item = Vec<Bytes>>,
+    ) {
+        if self.is_on() {
+            self.is_replaced = true;
+            commands.into_iter().for_each(|it| self.add(database, it.into(), Consumers::All));
+        }
+    }
+
+    /// Takes whether the last command has replaced itself.
+    pub(crate) fn take_replaced(&mut self) -> bool {
+        std::mem::take(&mut self.is_replaced)
     }
 
     /// Adds that a key is gone, though no command said so.

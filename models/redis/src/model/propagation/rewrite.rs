@@ -5,7 +5,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::deletion;
-use crate::model::commands::is_option;
+use crate::model::commands::{is_option, word};
 use crate::model::keyspace::Keyspace;
 use crate::model::number::Decimal;
 use crate::model::resp::Reply;
@@ -117,8 +117,4 @@ fn expire(
 /// When a key expires, in Unix milliseconds.
 fn expiry(key: &Bytes, keyspace: &Keyspace) -> Option<Bytes> {
     keyspace.expiry(key).map(|at_ms| Decimal::new(at_ms).to_bytes())
-}
-
-const fn word(word: &'static str) -> Bytes {
-    Bytes::from_static(word.as_bytes())
 }

@@ -5,6 +5,7 @@ use bytes::Bytes;
 use mlua::{Lua, Table, Value};
 
 use super::strings::Strings;
+use crate::model::engine::Data;
 use crate::model::resp::Reply;
 
 /// How deep tables may lie in tables. Redis stops when Lua's stack is full, at some thousands.
@@ -71,11 +72,11 @@ pub(super) fn c_string(text: &[u8]) -> &[u8] {
 }
 
 /// The reply that a script's result makes.
-pub(super) fn lua_to_reply(value: &Value) -> Reply {
-    to_reply(value, 0).unwrap_or_else(|error| super::vm::broken(&error))
+pub(super) fn lua_to_reply(value: &Value, data: &mut Data) -> Reply {
+    to_reply(value, 0, data).unwrap_or_else(|error| super::vm::broken(&error))
 }
 
-fn to_reply(value: &Value, depth: usize) -> mlua::Result<Reply> {
+fn to_reply(value: &Value, depth: usize, data: &mut Data) -> mlua::Result<Reply> {
     if depth > DEPTH_MAX {
         return Ok(Reply::error("ERR reached lua stack limit"));
     }
@@ -84,12 +85,12 @@ fn to_reply(value: &Value, depth: usize) -> mlua::Result<Reply> {
         Value::Boolean(true) => Reply::Int(1),
         Value::Integer(number) => Reply::Int(widened(*number)),
         Value::Number(number) => Reply::Int(truncated(*number)),
-        Value::Table(table) => table_to_reply(table, depth)?,
+        Value::Table(table) => table_to_reply(table, depth, data)?,
         _ => Reply::Nil,
     })
 }
 
-fn table_to_reply(table: &Table, depth: usize) -> mlua::Result<Reply> {
+fn table_to_reply(table: &Table, depth: usize, data: &mut Data) -> mlua::Result<Reply> {
     if let Value::String(text) = table.raw_get("err")? {
         return Ok(Reply::Error(one_line(&text.as_bytes())));
     }
@@ -100,8 +101,11 @@ fn table_to_reply(table: &Table, depth: usize) -> mlua::Result<Reply> {
     for index in 1.. {
         match table.raw_get::<Value>(index)? {
             Value::Nil => break,
-            value => replies.push(to_reply(&value, depth + 1)?),
+            value => replies.push(to_reply(&value, depth + 1, data)?),
         }
+    }
+    if replies.is_empty() {
+        super::missing::reply_type(table, data)?;
     }
     Ok(Reply::Array(replies))
 }

@@ -8,11 +8,13 @@ use bytes::Bytes;
 use mlua::{Function, Lua, LuaString, MultiValue, Table, Value};
 use smallvec::SmallVec;
 
-use super::Digest;
 use super::convert::{error_table, reply_to_lua, truncated, widened, with_code};
 use super::vm::{Raised, Running, convert, frame, handle};
+use super::{Digest, cjson, missing};
 use crate::model::Release;
-use crate::model::commands::{NotForScripts, UNKNOWN_TO_SCRIPTS, find_for_script};
+use crate::model::commands::{
+    FORBIDDEN_TO_SCRIPTS, NotForScripts, UNKNOWN_TO_SCRIPTS, find_for_script,
+};
 use crate::model::number::Decimal;
 use crate::model::resp::Reply;
 
@@ -20,6 +22,13 @@ use crate::model::resp::Reply;
 pub(super) fn host_functions(lua: &Lua, running: &Rc<RefCell<Running>>) -> mlua::Result<Table> {
     let host = lua.create_table()?;
     host.set("redis", redis_library(lua, running)?)?;
+    host.set("cjson", cjson::library(lua)?)?;
+    let state = running.clone();
+    let missed = move |_: &Lua, name: LuaString| {
+        missing::name(&name.to_string_lossy(), &mut state.borrow_mut().data);
+        Ok(())
+    };
+    host.set("missed", lua.create_function(missed)?)?;
     host.set("convert", lua.create_function(convert)?)?;
     host.set("handle", lua.create_function(handle)?)?;
     let tostring: Function = lua.globals().get("tostring")?;
@@ -58,8 +67,10 @@ fn redis_library(lua: &Lua, running: &Rc<RefCell<Running>>) -> mlua::Result<Tabl
     redis.set("error_reply", lua.create_function(error_reply)?)?;
     redis.set("status_reply", lua.create_function(status_reply)?)?;
     redis.set("log", lua.create_function(log)?)?;
-    redis.set("setresp", lua.create_function(setresp)?)?;
-    redis.set("set_repl", lua.create_function(set_repl)?)?;
+    let state = running.clone();
+    redis.set("setresp", lua.create_function(move |lua, it| setresp(lua, &state, &it))?)?;
+    let state = running.clone();
+    redis.set("set_repl", lua.create_function(move |lua, it| set_repl(lua, &state, &it))?)?;
     redis.set("acl_check_cmd", lua.create_function(acl_check_cmd)?)?;
     redis.set("replicate_commands", lua.create_function(|_, ()| Ok(true))?)?;
     redis.set("breakpoint", lua.create_function(|_, ()| Ok(false))?)?;
@@ -130,6 +141,9 @@ fn call_command(
     }
     let found = find_for_script(&command);
     let Running { data, replies, .. } = running;
+    if let Err(why) = found {
+        missing::command(why, &command, data);
+    }
     let reply = |found| replies.next().unwrap_or_else(|| data.call_for_script(found, &command));
     Ok(answer(found.map(reply)))
 }
@@ -145,7 +159,7 @@ fn answer(reply: Result<Reply, NotForScripts>) -> Result<Reply, Vec<u8>> {
             }
             NotForScripts::Unknown => UNKNOWN_TO_SCRIPTS,
             NotForScripts::Arity => b"Wrong number of args calling Redis command from script",
-            NotForScripts::Forbidden => b"This Redis command is not allowed from script",
+            NotForScripts::Forbidden => FORBIDDEN_TO_SCRIPTS,
         })),
     }
 }
@@ -212,12 +226,12 @@ fn int_argument(lua: &Lua, arguments: &MultiValue, at: usize, name: &str) -> mlu
 }
 
 /// Source: `lauxlib.c`, `luaL_argerror`.
-fn bad_argument(lua: &Lua, at: usize, name: &str, why: &str) -> mlua::Error {
+pub(super) fn bad_argument(lua: &Lua, at: usize, name: &str, why: &str) -> mlua::Error {
     message(lua, &format!("bad argument #{} to '{name}' ({why})", at + 1))
 }
 
 /// An error message with the place in the script that called. Source: `lauxlib.c`, `luaL_error`.
-fn message(lua: &Lua, text: &str) -> mlua::Error {
+pub(super) fn message(lua: &Lua, text: &str) -> mlua::Error {
     let place = match frame(lua, 1) {
         Some((source, line)) if line > 0 => format!("{}:{line}: ", source.trim_start_matches('@')),
         _ => String::new(),
@@ -274,24 +288,31 @@ fn log(lua: &Lua, arguments: MultiValue) -> mlua::Result<()> {
 }
 
 /// `redis.setresp`: replies come as RESP2 has them, and the client speaks nothing else.
-fn setresp(lua: &Lua, arguments: MultiValue) -> mlua::Result<()> {
+fn setresp(lua: &Lua, running: &RefCell<Running>, arguments: &MultiValue) -> mlua::Result<()> {
     let (1, Some(version)) = (arguments.len(), arguments.front()) else {
         return Err(raised(b"redis.setresp() requires one argument."));
     };
     match lua.coerce_number(version.clone())?.map(truncated) {
         Some(2) => Ok(()),
-        Some(3) => Err(raised(b"RESP3 is not modelled.")),
+        Some(3) => {
+            running.borrow_mut().data.lacks("`redis.setresp(3)`");
+            Err(raised(b"RESP3 is not modelled."))
+        }
         _ => Err(raised(b"RESP version must be 2 or 3.")),
     }
 }
 
-/// `redis.set_repl`: nothing is replicated yet, but what would be an error is one.
-fn set_repl(lua: &Lua, arguments: MultiValue) -> mlua::Result<()> {
+/// `redis.set_repl`: the model always propagates to the replicas and to the file.
+fn set_repl(lua: &Lua, running: &RefCell<Running>, arguments: &MultiValue) -> mlua::Result<()> {
     let (1, Some(flags)) = (arguments.len(), arguments.front()) else {
         return Err(raised(b"redis.set_repl() requires two arguments."));
     };
     match lua.coerce_number(flags.clone())?.map_or(0, truncated) {
-        0..=3 => Ok(()),
+        3 => Ok(()),
+        0..3 => {
+            running.borrow_mut().data.lacks("`redis.set_repl`");
+            Ok(())
+        }
         _ => Err(raised(
             b"Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or REPL_NONE.",
         )),

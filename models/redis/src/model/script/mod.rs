@@ -6,15 +6,17 @@
 //!
 //! What differs from Redis 7.0.15:
 //!
-//! * `cjson`, `cmsgpack`, `struct`, `bit`, `newproxy` and the flags of a shebang line are missing.
+//! * `cmsgpack`, `struct`, `bit`, the settings of `cjson` and the flags of a shebang line are missing.
 //! * A runaway script ends after a fixed number of instructions. Redis would let it run and answer
 //!   `BUSY`.
 //! * `tostring` of a table shows no address.
 //! * A table with weak references may lose them at any time, as everywhere in Lua.
 
+mod cjson;
 mod convert;
 mod library;
 mod lrand48;
+mod missing;
 mod native;
 mod parse;
 mod strings;

@@ -54,6 +54,7 @@ setmetatable(globals, {
     if type(name) ~= "string" and type(name) ~= "number" then
       error("Second argument to luaProtectedTableError must be a string or number", 2)
     end
+    host.missed(name)
     error("Script attempted to access nonexistent global variable '" .. tostring(name) .. "'", 2)
   end,
 })
@@ -176,6 +177,7 @@ end
 
 -- Real addresses differ from run to run. Called by Rust's `tostring`, for what has an address.
 local function name(object)
+  if object == host.cjson.null then return "userdata: (nil)" end
   local metatable = getmetatable(object)
   if type(metatable) == "table" and rawget(metatable, "__tostring") ~= nil then
     return tostring(object)
@@ -217,6 +219,11 @@ globals.string = protect(strings)
 globals.table = protect(tables)
 globals.math = protect(maths)
 globals.coroutine = protect(coroutines)
+globals.cjson = protect(setmetatable(host.cjson, {
+  __index = function(_, name)
+    if type(name) == "string" then host.missed("cjson." .. name) end
+  end,
+}))
 globals.redis = protect(host.redis)
 
 getmetatable("").__index = strings

@@ -25,7 +25,7 @@ use crate::model::resp::Reply;
 /// The name of a script's chunk. Source: `eval.c`, `luaCreateFunction`.
 const CHUNK_NAME: &str = "@user_script";
 /// The name of the chunk that is ours: its frames are left out where errors say where they arose.
-const PRELUDE_NAME: &str = "=redis";
+pub(super) const PRELUDE_NAME: &str = "=redis";
 
 /// After so many instructions Lua asks whether the script may go on.
 const INSTRUCTIONS_PER_SLICE: u32 = 100_000;
@@ -216,7 +216,7 @@ impl Vm {
         self.running.borrow_mut().replies = replies.into_iter();
         std::mem::swap(&mut self.running.borrow_mut().data, data);
         let reply = self.call(script, keys, arguments).and_then(|ended| match ended {
-            (true, result) => Ok(lua_to_reply(&result)),
+            (true, result) => Ok(lua_to_reply(&result, &mut self.running.borrow_mut().data)),
             (false, Value::Table(error)) => failure(digest, &error),
             (false, other) => Err(mlua::Error::runtime(format!("odd error: {other:?}"))),
         });

@@ -11,7 +11,7 @@ use crate::machine::{ConnectionId, Context};
 use crate::message::Message;
 use crate::model::address::{self, host, redis_port};
 use crate::model::channels::{Channels, Kind};
-use crate::model::commands::{integer, unknown_command, unknown_subcommand, wrong_arity};
+use crate::model::commands::{Missing, integer, unknown_command, unknown_subcommand, wrong_arity};
 use crate::model::glob::{self, Case};
 use crate::model::resp::Reply;
 use crate::model::session::dispatch::pong_for_subscriber;
@@ -155,6 +155,9 @@ impl Sentinel {
                     b"hello" => self.hello_from(connection, rest).unwrap_or_else(|refusal| refusal),
                     _ => self.carry_out(&name, arguments, context),
                 };
+                if let Some(missing) = Missing::behind_sentinel(&reply, arguments) {
+                    context.note(missing.into_note());
+                }
                 // This comes after the command, because `HELLO` changes the protocol.
                 let protocol = self.clients.protocol(connection);
                 let reply = protocol.answer_of_sentinel(arguments, reply);

@@ -32,6 +32,10 @@ fn value(stored: &Stored) -> String {
             format!("{{{}}}", joined(hash.iter().map(|(field, value)| pair(field, value)), ", "))
         }
         Stored::List(list) => format!("[{}]", joined(list.iter().map(|it| word(it)), ", ")),
+        Stored::Set(set) => format!("{{{}}}", joined(set.iter().map(|it| word(&it)), ", ")),
+        Stored::Stream(stream) => {
+            format!("[{}]", joined(stream.entries.iter().map(|it| word(&it.id.to_bytes())), ", "))
+        }
         Stored::SortedSet(set) => {
             format!(
                 "{{{}}}",

@@ -13,8 +13,10 @@ use bytes::Bytes;
 use super::connection::{End, Session};
 use super::{Call, Sessions};
 use crate::lean::Order as _;
-use crate::model::commands::{self, NOT_NEGATIVE, integer, integer_in, not_negative};
-use crate::model::engine::Engine;
+use crate::model::commands::{
+    self, NOT_NEGATIVE, integer, integer_in, not_negative, timeout_in_ms,
+};
+use crate::model::engine::{Engine, Wait};
 use crate::model::resp::Reply;
 use crate::model::unix_time::millis;
 use crate::time::LocalClock;
@@ -31,8 +33,8 @@ pub(super) enum Blocked {
         /// The offset that they must reach.
         offset: i64,
     },
-    /// It has sent `BLPOP`.
-    ForElement { until_ms: Option<i64>, keys: Vec<Bytes> },
+    /// It has sent `BLPOP`, `XREAD` or a similar command.
+    ForElement { until_ms: Option<i64>, wait: Wait },
 }
 
 /// The replicas and files that must have a client's writes.
@@ -155,13 +157,8 @@ fn wait_for(call: &mut Call<'_>, wanted: Wanted, until_ms: Option<i64>) -> Optio
 /// When a timeout in milliseconds will be over; `None` for 0. Source: `timeout.c`,
 /// `getTimeoutFromObjectOrReply`.
 pub(super) fn deadline(argument: &[u8], now: LocalClock) -> Result<Option<i64>, Reply> {
-    const NOT_AN_INTEGER: Reply = Reply::error("ERR timeout is not an integer or out of range");
-    let timeout_ms = integer(argument).map_err(|_| NOT_AN_INTEGER)?;
-    match timeout_ms {
-        0 => Ok(None),
-        1.. => Ok(Some(millis(now.wall).saturating_add(timeout_ms))),
-        _ => Err(Reply::error("ERR timeout is negative")),
-    }
+    let timeout_ms = timeout_in_ms(argument)?;
+    Ok((timeout_ms > 0).then(|| millis(now.wall).saturating_add(timeout_ms)))
 }
 
 impl Sessions {
@@ -202,6 +199,8 @@ impl Sessions {
         engine.evict_if_due(now.wall);
         self.push_published(engine);
         if self.blocked > 0 {
+            // Expiry, eviction and the master change keys too.
+            self.serve_elements(engine);
             self.end_waits();
             self.end_satisfied_waits();
         }
@@ -363,7 +362,7 @@ pub(super) fn unpause(call: &mut Call<'_>, _: &[Bytes]) -> Option<Reply> {
     Some(Reply::OK)
 }
 
-/// `CLIENT UNBLOCK id [TIMEOUT | ERROR]`: only a client that has sent `WAIT` or `BLPOP` can be told to go on. A
+/// `CLIENT UNBLOCK id [TIMEOUT | ERROR]`: only a client that waits for replicas or for a key can be told to go on. A
 /// real server crashes when the client is paused.
 ///
 /// Source: `networking.c`, `clientCommand`; `blocked.c`, `replyToBlockedClientTimedOut`.

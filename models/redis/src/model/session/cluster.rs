@@ -178,6 +178,7 @@ impl Sessions {
     pub(in crate::model) fn cluster_cron(&mut self, engine: &mut Engine, now: LocalClock) {
         self.clock = now;
         self.with_cluster(engine, |cluster, turn| cluster.cron(turn));
+        self.redirect_blocked(engine);
     }
 
     /// The event loop is about to sleep.

@@ -30,7 +30,10 @@ pub(in crate::model) fn debug(call: &mut Call<'_>, arguments: &[Bytes]) -> Optio
             call.engine.data.is_active_expiry_off = duration(on).as_secs() == 0;
             Some(Reply::OK)
         }
-        _ => Some(wrong_subcommand(arguments)),
+        _ => {
+            call.data().lacks("`DEBUG`, apart from `SLEEP` and `SET-ACTIVE-EXPIRE`");
+            Some(wrong_subcommand(arguments))
+        }
     }
 }
 

@@ -104,6 +104,7 @@ impl Sessions {
             Err(error) => {
                 let known = commands::lookup_in(release, arguments);
                 self.list[at].last_command = known.map_or("NULL", |command| command.full_name);
+                engine.data.note_missing(&error, arguments);
                 self.reject(at, arguments, error, engine);
             }
         }
@@ -121,7 +122,7 @@ impl Sessions {
         if session.replies != Replies::On && session.blocked.is_none() {
             session.end_command();
         }
-        if !self.popping.is_empty() {
+        if engine.data.ready.is_some() {
             self.serve_elements(engine);
         }
     }
@@ -271,6 +272,9 @@ impl Sessions {
             {
                 Some(pong_for_subscriber(arguments))
             }
+            Handler::Data(run) if command.flags.any_of(Flags::BLOCKING) => {
+                self.call_or_block(at, DataCommand { row: command, run }, arguments, engine)
+            }
             Handler::Data(run) => {
                 Some(engine.data.call(DataCommand { row: command, run }, arguments))
             }
@@ -283,6 +287,7 @@ impl Sessions {
         self.publish_in_cluster(engine);
         self.push_published(engine);
         if let Some(reply) = reply {
+            engine.data.note_missing(&reply, arguments);
             let reply = self.list[at].protocol.answer(command.full_name, arguments, reply);
             self.say(at, reply);
         }

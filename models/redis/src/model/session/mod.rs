@@ -11,7 +11,7 @@
 //! transaction    MULTI EXEC DISCARD WATCH UNWATCH
 //! pubsub         SUBSCRIBE PUBLISH PUBSUB and similar commands
 //! blocking       clients that wait: WAIT, WAITAOF, CLIENT PAUSE
-//! popping        BLPOP
+//! popping        clients that wait for a key: BLPOP, BLMOVE, XREADGROUP and similar commands
 //! invalidation   tells clients with a cache of changed keys
 //! saving         SAVE BGSAVE LASTSAVE, and save points
 //! client/        CLIENT
@@ -31,8 +31,6 @@
 //!
 //! * There are no users and no passwords.
 //! * Scripts cannot call `WAIT`, `WAITAOF` or `LASTSAVE`.
-//! * A client in `BLPOP` gets the first of its keys that has an element. Redis takes the key that was
-//!   filled first. The client goes on waiting when its slot moves to another node; Redis redirects it.
 //! * Output buffers have no limit.
 //! * There is no `redis.setresp`.
 //! * A client may listen for events of keys and change keys in one transaction. It then gets each
@@ -55,7 +53,7 @@ pub(super) mod info;
 mod invalidation;
 pub(super) mod migrate;
 mod output;
-pub(super) mod popping;
+mod popping;
 pub(super) mod pubsub;
 pub(super) mod replicas;
 pub(super) mod resp3;
@@ -134,7 +132,7 @@ pub(super) struct Sessions {
     blocked: usize,
     /// The clients whose command a pause has postponed, in order.
     postponed: Vec<ConnectionId>,
-    /// The clients that wait in `BLPOP`, in order.
+    /// The clients that wait for a key, in order.
     popping: Vec<ConnectionId>,
     /// The unblocked clients that have not resumed yet.
     unblocked: VecDeque<ConnectionId>,

@@ -1,7 +1,7 @@
 //! Replies for clients that have asked for RESP3 (`HELLO 3`).
 //!
-//! Commands answer in RESP2, and this module converts the replies that differ. One thing stays as in
-//! RESP2: the score of a sorted set is a bulk string, since [`Reply`] has no type for it. Source: the callers
+//! Commands answer in RESP2, and this module converts the replies that differ. Two things stay as in
+//! RESP2, since [`Reply`] has no type for them: a score is a bulk string, and a set is an array. Source: the callers
 //! of `addReplyMapLen`, `addReplyVerbatim`, `addReplyPushLen` and `addReplyNull` in Redis 7.0.15.
 
 use bytes::Bytes;
@@ -81,6 +81,9 @@ fn shaped(command: &str, arguments: &[Bytes], reply: Reply) -> Reply {
         "info" | "client|list" | "client|info" => verbatim(reply),
         "cluster" if says(1, b"nodes") || says(1, b"info") => verbatim(reply),
         "cluster" if says(1, b"shards") => each(reply, shard),
+        "xread" | "xreadgroup" => by_stream(reply),
+        "xinfo|stream" => stream_info(reply),
+        "xinfo|groups" | "xinfo|consumers" => each(reply, map),
         "hrandfield" if says(3, b"withvalues") => pairs(reply),
         "zpopmin" | "zpopmax" if arguments.len() > 2 => pairs(reply),
         "zrange" | "zrevrange" | "zrangebyscore" | "zrevrangebyscore"
@@ -122,6 +125,27 @@ fn pairs(reply: Reply) -> Reply {
         }
         other => other,
     }
+}
+
+/// A map in place of a list of keys with their entries.
+fn by_stream(reply: Reply) -> Reply {
+    let Reply::Array(streams) = reply else { return reply };
+    let parts = streams.into_iter().flat_map(|stream| match stream {
+        Reply::Array(key_and_entries) => key_and_entries,
+        other => vec![other],
+    });
+    Reply::Map(parts.collect())
+}
+
+/// A stream is a map, and so is each of its groups and each of their consumers.
+fn stream_info(reply: Reply) -> Reply {
+    let Reply::Array(mut fields) = reply else { return reply };
+    if let [.., Reply::Bulk(name), parts] = &mut fields[..]
+        && (name == "groups" || name == "consumers")
+    {
+        *parts = each(std::mem::replace(parts, Reply::Nil), stream_info);
+    }
+    Reply::Map(fields)
 }
 
 /// A shard is a map, and so is each of its nodes.

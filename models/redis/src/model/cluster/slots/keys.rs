@@ -13,10 +13,12 @@ pub(crate) enum KeySpec {
     None,
     /// From the first to the last, which is counted from the end when it is negative, at each step.
     Range { first: usize, last: isize, step: usize },
-    /// As many as an argument says, after it: scripts.
+    /// As many as an argument says, after it: scripts, `LMPOP`.
     Counted { number_at: usize },
     /// The one at that place, or all after the word `KEYS`: `MIGRATE`.
     OneOrListed { at: usize },
+    /// The first half of those after the word `STREAMS`, which stands at this place or later.
+    Streams { from: usize },
 }
 
 /// Commands with keys. All others have none.
@@ -81,16 +83,36 @@ const LISTED: Groups<KeySpec> = &[
             "rpop",
             "rpush",
             "rpushx",
+            "sadd",
+            "scard",
             "set",
             "setbit",
             "setex",
             "setnx",
             "setrange",
+            "sismember",
+            "smembers",
+            "smismember",
+            "spop",
             "spublish",
+            "srandmember",
+            "srem",
+            "sscan",
             "strlen",
             "substr",
             "ttl",
             "type",
+            "xack",
+            "xadd",
+            "xautoclaim",
+            "xclaim",
+            "xdel",
+            "xlen",
+            "xpending",
+            "xrange",
+            "xrevrange",
+            "xsetid",
+            "xtrim",
             "zadd",
             "zcard",
             "zcount",
@@ -119,15 +141,46 @@ const LISTED: Groups<KeySpec> = &[
         range(1, -1, 1),
         &["del", "exists", "mget", "ssubscribe", "sunsubscribe", "touch", "unlink", "watch"],
     ),
-    (range(1, -2, 1), &["blpop"]),
+    (range(1, -1, 1), &["sdiff", "sdiffstore", "sinter", "sinterstore", "sunion", "sunionstore"]),
+    (range(1, -2, 1), &["blpop", "brpop", "bzpopmax", "bzpopmin"]),
     (range(1, -1, 2), &["mset", "msetnx"]),
-    (range(1, 2, 1), &["copy", "lcs", "lmove", "rename", "renamenx", "rpoplpush"]),
+    (
+        range(1, 2, 1),
+        &[
+            "blmove",
+            "brpoplpush",
+            "copy",
+            "lcs",
+            "lmove",
+            "rename",
+            "renamenx",
+            "rpoplpush",
+            "smove",
+        ],
+    ),
     (
         range(2, 2, 1),
-        &["memory|usage", "object|encoding", "object|freq", "object|idletime", "object|refcount"],
+        &[
+            "memory|usage",
+            "object|encoding",
+            "object|freq",
+            "object|idletime",
+            "object|refcount",
+            "xgroup|create",
+            "xgroup|createconsumer",
+            "xgroup|delconsumer",
+            "xgroup|destroy",
+            "xgroup|setid",
+            "xinfo|consumers",
+            "xinfo|groups",
+            "xinfo|stream",
+        ],
     ),
     (KeySpec::OneOrListed { at: 3 }, &["migrate"]),
-    (KeySpec::Counted { number_at: 2 }, &["eval", "eval_ro", "evalsha", "evalsha_ro"]),
+    (KeySpec::Counted { number_at: 2 }, &["blmpop", "eval", "eval_ro", "evalsha", "evalsha_ro"]),
+    (KeySpec::Counted { number_at: 1 }, &["lmpop", "sintercard"]),
+    (KeySpec::Streams { from: 1 }, &["xread"]),
+    (KeySpec::Streams { from: 4 }, &["xreadgroup"]),
 ];
 
 const fn range(first: usize, last: isize, step: usize) -> KeySpec {
@@ -158,6 +211,12 @@ impl KeySpec {
                 (first, last + 1, step)
             }
             Self::OneOrListed { at } => one_or_listed(arguments, at),
+            Self::Streams { from } => {
+                let is_word = |at: &usize| arguments[*at].eq_ignore_ascii_case(b"streams");
+                let first =
+                    (from..arguments.len()).find(is_word).map_or(arguments.len(), |at| at + 1);
+                (first, first + (arguments.len() - first) / 2, 1)
+            }
             Self::Counted { number_at } => {
                 let number = arguments.get(number_at).and_then(|word| number(word)).unwrap_or(0);
                 (number_at + 1, (number_at + 1).saturating_add(number), 1)
@@ -215,6 +274,12 @@ mod tests {
             ("EVALSHA sha 3 a b", ""),
             ("EVALSHA sha x a b", ""),
             ("EVALSHA sha -1 a b", ""),
+            ("XREAD COUNT 2 STREAMS a b 0 0", "a b"),
+            ("XREADGROUP GROUP streams c STREAMS a >", "a"),
+            ("XGROUP CREATE a g $", "a"),
+            ("BLMPOP 0 2 a b LEFT", "a b"),
+            ("BLMOVE a b LEFT LEFT 0", "a b"),
+            ("SINTERSTORE a b c", "a b c"),
             ("SSUBSCRIBE x y", "x y"),
             ("SUBSCRIBE x y", ""),
             ("PUBLISH x y", ""),

@@ -160,6 +160,11 @@ impl Cluster {
 }
 
 impl Redirect {
+    /// Whether the slot is still on its way to another node.
+    pub(crate) const fn is_slot_in_transit(self) -> bool {
+        matches!(self, Self::Ask { .. } | Self::TryAgain)
+    }
+
     pub(crate) fn reply(self) -> Reply {
         match self {
             Self::CrossSlot => {

@@ -9,7 +9,7 @@ pub(super) use memory::{memory_help, memory_usage};
 pub(super) use object::{encoding, freq, help, idletime, refcount};
 pub(crate) use restore::dump;
 pub(super) use restore::restore;
-pub(super) use scan::{hscan, keys, randomkey, scan, zscan};
+pub(super) use scan::{hscan, keys, randomkey, scan, sscan, zscan};
 
 use bytes::Bytes;
 

@@ -7,7 +7,7 @@ use bytes::Bytes;
 
 use crate::model::commands::{SYNTAX_ERROR, integer, is_option};
 use crate::model::engine::Data;
-use crate::model::keyspace::{Hash, ListLimits, SortedSet, Stored, Value};
+use crate::model::keyspace::{Hash, Set, SortedSet, Stored, Stream, Value};
 use crate::model::number::Double;
 use crate::model::resp::{CommandDecoder, Reply, encode_command};
 
@@ -23,6 +23,8 @@ pub(crate) fn dump(value: &Stored) -> Bytes {
             words.extend(hash.iter().flat_map(|(field, value)| [field.clone(), value.clone()]));
         }
         Stored::List(list) => words.extend(list.iter().cloned()),
+        Stored::Set(set) => words.extend(set.iter()),
+        Stored::Stream(stream) => words.extend(stream.to_words()),
         Stored::SortedSet(set) => {
             words.extend(set.iter().flat_map(|(member, score)| [member.clone(), score.to_bytes()]));
         }
@@ -32,13 +34,20 @@ pub(crate) fn dump(value: &Stored) -> Bytes {
     bytes.into()
 }
 
-fn load(payload: &[u8], limits: ListLimits) -> Option<Stored> {
+fn load(payload: &[u8], data: &Data) -> Option<Stored> {
     let mut decoder = CommandDecoder::default();
     decoder.feed(payload);
     let words = decoder.next_command().ok()??;
     let (kind, parts) = words.split_first()?;
     if &kind[..] == b"list" {
         return (!parts.is_empty()).then(|| Stored::List(parts.iter().cloned().collect()));
+    }
+    if &kind[..] == b"set" {
+        return (!parts.is_empty())
+            .then(|| Stored::Set(Set::of(parts.iter().cloned(), data.limits)));
+    }
+    if &kind[..] == b"stream" {
+        return Stream::from_words(parts).map(|stream| Stored::Stream(Box::new(stream)));
     }
     if &kind[..] == b"string" {
         let [value] = parts else { return None };
@@ -49,7 +58,7 @@ fn load(payload: &[u8], limits: ListLimits) -> Option<Stored> {
         b"hash" => {
             let mut hash = Hash::default();
             for [field, value] in pairs {
-                hash.insert(field.clone(), value.clone(), limits);
+                hash.insert(field.clone(), value.clone(), data.hash_limits);
             }
             Some(Value::Hash(hash).into())
         }
@@ -87,7 +96,7 @@ fn try_restore(data: &mut Data, arguments: &[Bytes]) -> Result<(), Reply> {
     if ttl_ms < 0 {
         return Err(Reply::error("ERR Invalid TTL value, must be >= 0"));
     }
-    let value = load(payload, data.hash_limits).ok_or(BAD_FORMAT)?;
+    let value = load(payload, data).ok_or(BAD_FORMAT)?;
     let at_ms = match ttl_ms {
         0 => None,
         ttl_ms if is_given("absttl") => Some(ttl_ms),

@@ -1,4 +1,4 @@
-//! Commands that walk through all keys, or through all elements of a hash or a sorted set.
+//! Commands that walk through all keys, or through all elements of a collection.
 //!
 //! Redis walks along the buckets of a hash table with a random seed. In the model `KEYS` returns
 //! the keys sorted. `SCAN` walks in the order of a hash function without a seed, and the cursor is
@@ -13,7 +13,7 @@ use crate::lean::Order as _;
 use crate::model::commands::{SYNTAX_ERROR, attempt, integer, is_option, printed};
 use crate::model::engine::Data;
 use crate::model::glob::{Case, fits};
-use crate::model::keyspace::SortedSet;
+use crate::model::keyspace::{Set, SortedSet};
 use crate::model::number::Double;
 use crate::model::resp::Reply;
 
@@ -94,6 +94,22 @@ pub(crate) fn zscan(data: &mut Data, arguments: &[Bytes]) -> Reply {
         let text = |score: Double| if set.is_list() { score.to_stored() } else { score.to_bytes() };
         let members = set.iter().map(|(member, score)| (member, text(score)));
         Ok(pairs(members, set.is_list(), cursor, &query))
+    })
+}
+
+/// `SSCAN key cursor [MATCH pattern] [COUNT count]`: an array of integers is given whole.
+pub(crate) fn sscan(data: &mut Data, arguments: &[Bytes]) -> Reply {
+    attempt(|| {
+        let cursor = cursor(&arguments[2])?;
+        let Some(set) = data.read_as::<Set>(&arguments[1])? else {
+            return Ok(page(0, Vec::new()));
+        };
+        let query = Query::parse(&arguments[3..], Over::Elements)?;
+        let (next, seen) = match set {
+            Set::Integers(_) => (0, set.iter().collect()),
+            Set::Table(table) => walk(table.iter().map(|it| (it, it.clone())), cursor, query.count),
+        };
+        Ok(page(next, seen.into_iter().filter(|it| query.fits(it)).map(Reply::Bulk).collect()))
     })
 }
 

@@ -9,11 +9,11 @@ use bytes::Bytes;
 
 pub(super) use read::{lindex, llen, lpos, lrange};
 pub(super) use write::{
-    linsert, lmove, lpop, lpush, lpushx, lrem, lset, ltrim, rpop, rpoplpush, rpush, rpushx,
+    End, linsert, lmove, lpop, lpush, lpushx, lrem, lset, ltrim, rpop, rpoplpush, rpush, rpushx,
 };
 
 /// The elements of a list, from its head to its tail.
-type List = VecDeque<Bytes>;
+pub(super) type List = VecDeque<Bytes>;
 
 /// The place that an index stands for: a negative one counts from the tail, -1 is the last element.
 fn place(index: i64, length: usize) -> Option<usize> {

@@ -4,7 +4,8 @@ use bytes::Bytes;
 
 use super::{List, place};
 use crate::model::commands::{
-    SYNTAX_ERROR, attempt, bulk_or_nil, count, integer, is_option, not_negative, places,
+    SYNTAX_ERROR, all_if_zero, attempt, bulk_or_nil, count, integer, is_option, not_negative,
+    places,
 };
 use crate::model::engine::Data;
 use crate::model::resp::Reply;
@@ -87,16 +88,13 @@ impl Search {
 
     /// The places of the elements, in the order in which they are found.
     fn places(&self, list: &List, element: &Bytes) -> Vec<usize> {
-        let all = |number: i64| match number {
-            0 => usize::MAX,
-            number => usize::try_from(number).unwrap_or(usize::MAX),
-        };
         let numbered = list.iter().enumerate();
         let compared: Box<dyn Iterator<Item = (usize, &Bytes)>> =
             if self.rank < 0 { Box::new(numbered.rev()) } else { Box::new(numbered) };
-        let matches = compared.take(all(self.length)).filter(|(_, other)| *other == element);
+        let matches =
+            compared.take(all_if_zero(self.length)).filter(|(_, other)| *other == element);
         let skipped = usize::try_from(self.rank.unsigned_abs() - 1).unwrap_or(usize::MAX);
-        let wanted = self.count.map_or(1, all);
+        let wanted = self.count.map_or(1, all_if_zero);
         matches.map(|(place, _)| place).skip(skipped).take(wanted).collect()
     }
 }

@@ -5,7 +5,7 @@ use bytes::Bytes;
 use super::{List, place};
 use crate::model::commands::{
     NOT_NEGATIVE, SYNTAX_ERROR, WRONG_TYPE, attempt, count, integer, is_option, not_negative,
-    places, wrong_arity,
+    places, word, wrong_arity,
 };
 use crate::model::engine::Data;
 use crate::model::events::EventClasses;
@@ -13,19 +13,27 @@ use crate::model::keyspace::Stored;
 use crate::model::resp::Reply;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum End {
+pub(crate) enum End {
     Head,
     Tail,
 }
 
 impl End {
     /// Source: `getListPositionFromObjectOrReply`.
-    fn parse(word: &[u8]) -> Result<Self, Reply> {
+    pub(crate) fn parse(word: &[u8]) -> Result<Self, Reply> {
         match word {
             _ if is_option(word, "left") => Ok(Self::Head),
             _ if is_option(word, "right") => Ok(Self::Tail),
             _ => Err(SYNTAX_ERROR),
         }
+    }
+
+    /// The word that Redis propagates. Source: `server.c`, `shared.left` and `shared.right`.
+    pub(crate) const fn name(self) -> Bytes {
+        word(match self {
+            Self::Head => "left",
+            Self::Tail => "right",
+        })
     }
 
     fn push(self, list: &mut List, element: Bytes) {

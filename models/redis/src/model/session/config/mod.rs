@@ -6,13 +6,14 @@ mod values;
 
 use bytes::Bytes;
 
-use self::parameters::{Effect, PARAMETERS, Parameter};
+use self::parameters::{Effect, NOT_MODELLED, PARAMETERS, Parameter};
 use super::Call;
 use super::info::Statistics;
 use crate::model::SavePoints;
-use crate::model::commands::{Command, SYNTAX_ERROR, error, session};
+use crate::model::commands::{Command, Missing, SYNTAX_ERROR, error, session};
 use crate::model::engine::Lookups;
 use crate::model::glob::{self, Case};
+use crate::model::keyspace::Limits;
 use crate::model::resp::Reply;
 use crate::model::server::RedisSettings;
 
@@ -39,9 +40,10 @@ impl Config {
     }
 
     /// A parameter's value, as `CONFIG GET` shows it.
-    fn value(&self, parameter: &Parameter, save: Option<&SavePoints>) -> Bytes {
+    fn value(&self, parameter: &Parameter, save: Option<&SavePoints>, mut limits: Limits) -> Bytes {
         match parameter.effect {
             Effect::Saves => save.map(SavePoints::to_string).unwrap_or_default().into(),
+            Effect::Limit(limit) => limit(&mut limits).to_string().into(),
             Effect::Sets { read, .. } | Effect::Shows(read) | Effect::Immutable(read) => {
                 Bytes::from(read(&self.settings))
             }
@@ -77,8 +79,9 @@ fn get(call: &mut Call<'_>, arguments: &[Bytes]) -> Option<Reply> {
     }
     let config = &call.sessions.config;
     let save = call.sessions.snapshots.as_ref().map(|it| &it.points);
-    let pairs =
-        found.into_iter().flat_map(|(name, parameter)| [name, config.value(parameter, save)]);
+    let pairs = found.into_iter().flat_map(|(name, parameter)| {
+        [name, config.value(parameter, save, call.engine.data.limits)]
+    });
     Some(Reply::Array(pairs.map(Reply::Bulk).collect()))
 }
 
@@ -90,6 +93,8 @@ fn set(call: &mut Call<'_>, arguments: &[Bytes]) -> Option<Reply> {
     let mut chosen: Vec<(&str, &Parameter, &Bytes)> = Vec::new();
     for [name, value] in pairs {
         let Some((known, parameter)) = lookup(name) else {
+            let data = call.data();
+            data.missing.extend(Missing::parameter(name, data.release));
             let text = b"Unknown option or number of arguments for CONFIG SET - '";
             return Some(error([&text[..], name, b"'"].concat()));
         };
@@ -102,7 +107,7 @@ fn set(call: &mut Call<'_>, arguments: &[Bytes]) -> Option<Reply> {
         chosen.push((known, parameter, value));
     }
     let config = &mut call.sessions.config;
-    let mut settings = config.settings;
+    let (mut settings, mut limits) = (config.settings, call.engine.data.limits);
     let mut save = None;
     for (known, parameter, value) in chosen {
         if matches!(parameter.effect, Effect::Saves) {
@@ -111,12 +116,15 @@ fn set(call: &mut Call<'_>, arguments: &[Bytes]) -> Option<Reply> {
                 return Some(failed(known.as_bytes(), "Invalid save parameters"));
             }
         }
-        if let Err(why) = parameter.set(&mut settings, value) {
+        if let Err(why) = parameter.set(&mut settings, &mut limits, value) {
+            if why.starts_with(NOT_MODELLED) {
+                call.data().lacks(format!("another value for `CONFIG SET {known}`"));
+            }
             return Some(failed(known.as_bytes(), &why));
         }
     }
     let is_other_limit = settings.maxmemory_bytes != config.settings.maxmemory_bytes;
-    config.settings = settings;
+    (config.settings, call.engine.data.limits) = (settings, limits);
     if let Some(points) = save {
         call.sessions.keep_snapshots().points = points;
     }

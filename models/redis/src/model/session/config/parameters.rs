@@ -4,6 +4,7 @@
 
 use super::replication;
 use super::values::Check;
+use crate::model::keyspace::Limits;
 use crate::model::number::parse_i64;
 use crate::model::settings::{
     AppendFsync, EventClasses, MaxmemoryPolicy, Persistence, RedisSettings,
@@ -20,6 +21,8 @@ pub(super) enum Effect {
     },
     /// It sets the save points, which are not among the settings.
     Saves,
+    /// It sets one of the limits of sets and streams, which are not among the settings either.
+    Limit(fn(&mut Limits) -> &mut u64),
     /// The scenario sets it: any other value is refused, in words that say so.
     Shows(fn(&RedisSettings) -> String),
     /// The model has the default alone: any other value is refused, in words that say so.
@@ -63,11 +66,17 @@ impl Parameter {
     /// # Errors
     ///
     /// Why not.
-    pub(super) fn set(&self, settings: &mut RedisSettings, value: &[u8]) -> Result<(), String> {
+    pub(super) fn set(
+        &self,
+        settings: &mut RedisSettings,
+        limits: &mut Limits,
+        value: &[u8],
+    ) -> Result<(), String> {
         let value = self.check.accept(value)?;
         match self.effect {
             Effect::Sets { write, .. } => write(settings, &value),
             Effect::Saves => Ok(()),
+            Effect::Limit(limit) => large(&value).map(|number| *limit(limits) = number),
             Effect::Refuses(why) => Err(why.to_owned()),
             Effect::Immutable(_) => Err(IMMUTABLE.to_owned()),
             Effect::Shows(read) => only(&read(settings), &value),
@@ -87,7 +96,7 @@ fn only(present: &str, value: &str) -> Result<(), String> {
         return Ok(());
     }
     let present = if present.is_empty() { "nothing" } else { present };
-    Err(format!("fencepost does not model this: it can only be {present}"))
+    Err(format!("{NOT_MODELLED} this: it can only be {present}"))
 }
 
 pub(super) const fn set(
@@ -113,17 +122,28 @@ const fn fixed(name: &'static str, default: &'static str, check: Check) -> Param
     Parameter { name, alias: None, default, check, effect: Effect::DefaultOnly }
 }
 
+const fn limit(
+    name: &'static str,
+    default: &'static str,
+    check: Check,
+    field: fn(&mut Limits) -> &mut u64,
+) -> Parameter {
+    Parameter { name, alias: None, default, check, effect: Effect::Limit(field) }
+}
+
 const fn refused(name: &'static str, default: &'static str, why: &'static str) -> Parameter {
     Parameter { name, alias: None, default, check: Check::Text, effect: Effect::Refuses(why) }
 }
 
+/// The beginning of the refusals that real Redis does not have.
+pub(super) const NOT_MODELLED: &str = "fencepost does not model";
 const IMMUTABLE: &str = "can't set immutable config";
 pub(super) const INT_MAX: i64 = i32::MAX as i64;
 
 /// Returns the value of a word. An earlier check has found it in the table.
 fn named<T: Copy>(table: &[(&'static str, T)], word: &str) -> Result<T, String> {
     let found = table.iter().find(|(name, _)| *name == word);
-    found.map(|(_, it)| *it).ok_or_else(|| format!("fencepost does not model {word}"))
+    found.map(|(_, it)| *it).ok_or_else(|| format!("{NOT_MODELLED} {word}"))
 }
 
 pub(super) fn yes_no(is_on: bool) -> String {
@@ -297,6 +317,13 @@ pub(super) static PARAMETERS: &[Parameter] = &[
     replication::REPLICA_SERVE_STALE_DATA,
     fixed("requirepass", "", Check::Text),
     Parameter { effect: Effect::Saves, ..fixed("save", "", Check::Text) },
+    limit("set-max-intset-entries", "512", Check::Integer(0, i64::MAX), |it| {
+        &mut it.intset_members
+    }),
+    limit("stream-node-max-bytes", "4096", Check::Memory(0, i64::MAX as u64), |it| {
+        &mut it.node_bytes
+    }),
+    limit("stream-node-max-entries", "100", Check::Integer(0, i64::MAX), |it| &mut it.node_entries),
     fixed("tcp-keepalive", "300", Check::Integer(0, INT_MAX)),
     TIMEOUT,
 ];
@@ -309,10 +336,11 @@ mod tests {
     fn every_default_is_accepted_and_the_names_are_in_order() {
         assert!(PARAMETERS.is_sorted_by_key(|parameter| parameter.name));
         for parameter in PARAMETERS {
-            let mut settings = RedisSettings::default();
-            let set = parameter.set(&mut settings, parameter.default.as_bytes());
+            let (mut settings, mut limits) = (RedisSettings::default(), Limits::default());
+            let set = parameter.set(&mut settings, &mut limits, parameter.default.as_bytes());
             assert_eq!(set.is_err(), parameter.refusal().is_some(), "{}", parameter.name);
             assert_eq!(settings, RedisSettings::default(), "{}", parameter.name);
+            assert_eq!(limits, Limits::default(), "{}", parameter.name);
             if let Effect::Sets { read, .. } | Effect::Shows(read) | Effect::Immutable(read) =
                 parameter.effect
             {
