@@ -30,6 +30,7 @@ mod locks_that_meet;
 mod manual;
 mod mysql;
 mod never_stuck;
+mod not_simulated;
 mod pause_and_work;
 mod paused_holder;
 mod persistence;

@@ -19,6 +19,10 @@ FILES = {
     "unit/type/string": None,
     "unit/type/incr": None,
     "unit/type/hash": None,
+    "unit/type/list": os.path.join(HERE, "list_commands"),
+    "unit/type/set": None,
+    "unit/type/stream": os.path.join(HERE, "stream"),
+    "unit/type/stream-cgroups": os.path.join(HERE, "stream_cgroups"),
     "unit/expire": None,
     "unit/keyspace": None,
     "unit/scan": None,
@@ -37,10 +41,12 @@ kind = "redis"
 enable_debug_command = true
 """
 NOTE = """
-Of Redis's files these are the ones about strings, hashes, keys and their expiry, transactions, scripts, pub/sub, pauses
-and the protocol; the others are about types and about administration that the model leaves out, or about servers that
+Of Redis's files these are the ones about strings, hashes, lists, sets, streams, keys and their expiry, transactions,
+scripts, pub/sub, pauses and the protocol; the others are about types and about administration that the model leaves out, or about servers that
 they start themselves. A server is new for each file, and clients may send `DEBUG`. `unit/scripting` runs nearly all of its tests twice, each
 script as a function and by `EVAL`: run is the second half, on the real server too, since the model has no functions.
+Of `unit/type/list` the block about commands is run, without its setting for the size of nodes.
+The files about streams are run without switching the append-only file on.
 `DEBUG DIGEST-VALUE` is not asked for (`--ignore-digest`).
 """
 # So long a test may say nothing.

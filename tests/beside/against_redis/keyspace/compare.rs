@@ -131,16 +131,22 @@ impl Pair {
                     && (ours.abs_diff(*real) <= 1 || self.is_shared(&command[2]))
             }
             (b"OBJECT", Reply::Array(ours), Reply::Array(real)) => topics(ours) == topics(real),
-            (b"RANDOMKEY" | b"HRANDFIELD", Reply::Bulk(_), Reply::Bulk(_)) => true,
-            (b"HRANDFIELD", Reply::Array(ours), Reply::Array(real)) => ours.len() == real.len(),
+            (b"RANDOMKEY" | b"HRANDFIELD" | b"SRANDMEMBER", Reply::Bulk(_), Reply::Bulk(_)) => true,
+            (b"HRANDFIELD" | b"SRANDMEMBER", Reply::Array(ours), Reply::Array(real)) => {
+                ours.len() == real.len()
+            }
             (b"KEYS", ..) => sorted(ours) == sorted(real),
-            (b"HGETALL" | b"HKEYS" | b"HVALS", ..) => {
+            (b"SPOP" | b"SINTER" | b"SUNION" | b"SDIFF", Reply::Array(_), Reply::Array(_)) => {
+                sorted(ours) == sorted(real)
+            }
+            (b"XPENDING" | b"XINFO", ..) => differ_in_times(ours, real),
+            (b"HGETALL" | b"HKEYS" | b"HVALS" | b"SMEMBERS", ..) => {
                 self.is_table(&command[1]) && sorted(ours) == sorted(real)
             }
             (b"SCAN", Reply::Array(_), Reply::Array(_)) => {
                 is_partial(&command[1..]) || sorted(ours) == sorted(real)
             }
-            (b"HSCAN" | b"ZSCAN", Reply::Array(_), Reply::Array(_)) => {
+            (b"HSCAN" | b"SSCAN" | b"ZSCAN", Reply::Array(_), Reply::Array(_)) => {
                 self.is_table(&command[1])
                     && (is_partial(&command[2..]) || sorted(ours) == sorted(real))
             }
@@ -205,6 +211,27 @@ fn key(change: Change) -> Option<Bytes> {
         Change::Set { key, .. } | Change::Deleted { key } => Some(key),
         Change::Expired { .. } | Change::Evicted { .. } => None,
     }
+}
+
+/// True when two descriptions of a stream are the same but for the times of deliveries and consumers.
+fn differ_in_times(ours: &Reply, real: &Reply) -> bool {
+    let (Reply::Array(ours), Reply::Array(real)) = (ours, real) else { return ours == real };
+    let is_time = |at: usize| match &ours[..] {
+        // A pending entry ends with its time and the number of its deliveries.
+        [Reply::Bulk(id), .., Reply::Int(_), Reply::Int(_)] if id.contains(&b'-') => {
+            at + 2 == ours.len()
+        }
+        _ => {
+            matches!(&ours[at.saturating_sub(1)], Reply::Bulk(name) if name == "idle" || name == "seen-time")
+        }
+    };
+    let agree = |(at, pair)| match pair {
+        (&Reply::Int(ours), &Reply::Int(real)) if is_time(at) => {
+            ours.abs_diff(real) <= CLOCK_SKEW_MS
+        }
+        (ours, real) => differ_in_times(ours, real),
+    };
+    ours.len() == real.len() && ours.iter().zip(real).enumerate().all(agree)
 }
 
 /// What a reply is made of, in an order that hangs on nothing.

@@ -8,6 +8,7 @@
 mod compare;
 mod generate;
 mod planted;
+mod queues;
 mod server;
 
 use bytes::Bytes;
@@ -26,10 +27,20 @@ fn words(line: &str) -> Vec<Bytes> {
     super::play::words(line).expect("is well formed")
 }
 
-/// Ten seeds, or the one of `FENCEPOST_SEED`. What differs is shrunk to the fewest commands that still do.
 #[test]
 #[ignore = "needs redis-server"]
 fn generated_commands_are_answered_alike() {
+    compare(generate::command);
+}
+
+#[test]
+#[ignore = "needs redis-server"]
+fn generated_commands_on_sets_and_streams_are_answered_alike() {
+    compare(queues::command);
+}
+
+/// Ten seeds, or the one of `FENCEPOST_SEED`. What differs is shrunk to the fewest commands that still do.
+fn compare(command: fn(&mut Random) -> Vec<Bytes>) {
     let seeds = match setting("FENCEPOST_SEED", 0) {
         0 => 1..11,
         seed => seed..seed + 1,
@@ -39,7 +50,7 @@ fn generated_commands_are_answered_alike() {
         let mut pair = Pair::new(Server::start());
         let mut sent = Vec::new();
         for _ in 0..setting("FENCEPOST_COMMANDS", 10_000) {
-            sent.push(generate::command(&mut random));
+            sent.push(command(&mut random));
             pair.send(sent.last().expect("was just sent"));
             if pair.has_differed() {
                 println!("seed {seed}: shrinking {} commands", sent.len());

@@ -60,29 +60,25 @@ fn pop(data: &mut Data, arguments: &[Bytes], awaited: Awaited, plain: Plain) -> 
 /// `BLMOVE source destination LEFT | RIGHT LEFT | RIGHT timeout`
 pub(super) fn blmove(data: &mut Data, arguments: &[Bytes]) -> Reply {
     attempt(|| {
-        let (from, to) = (End::parse(&arguments[3])?, End::parse(&arguments[4])?);
-        move_element(data, arguments, ("LMOVE", lists::lmove), &[from.name(), to.name()])
+        arguments[3..5].iter().try_for_each(|end| End::parse(end).map(drop))?;
+        move_element(data, arguments, ("LMOVE", lists::lmove))
     })
 }
 
 /// `BRPOPLPUSH source destination timeout`
 pub(super) fn brpoplpush(data: &mut Data, arguments: &[Bytes]) -> Reply {
-    attempt(|| move_element(data, arguments, ("RPOPLPUSH", lists::rpoplpush), &[]))
+    attempt(|| move_element(data, arguments, ("RPOPLPUSH", lists::rpoplpush)))
 }
 
-fn move_element(
-    data: &mut Data,
-    arguments: &[Bytes],
-    plain: Plain,
-    ends: &[Bytes],
-) -> Result<Reply, Reply> {
-    let timeout_ms = timeout_ms(&arguments[arguments.len() - 1])?;
+fn move_element(data: &mut Data, arguments: &[Bytes], plain: Plain) -> Result<Reply, Reply> {
+    let [_, plain_arguments @ .., timeout] = arguments else { return Err(SYNTAX_ERROR) };
+    let timeout_ms = timeout_ms(timeout)?;
     let source = &arguments[1..2];
     if first_filled(data, source, &Awaited::List)?.is_none() {
         data.wait = Some(Wait::new(Awaited::List, timeout_ms, source, |_| arguments.to_vec()));
         return Ok(Reply::Nil);
     }
-    Ok(run(data, plain, &[&arguments[1..3], ends].concat()))
+    Ok(run(data, plain, plain_arguments))
 }
 
 /// `LMPOP numkeys key … LEFT | RIGHT [COUNT count]`

@@ -71,6 +71,8 @@ impl Missing {
         match lookup(arguments) {
             _ if PROBES.contains(&&*name) => None,
             Some(command) if !command.is_in(release) => Some(Self::InRelease(shown(&name))),
+            // A script has passed the error on. `CLUSTER` has its own table of subcommands.
+            Some(command) if command.full_name != "cluster" => None,
             _ => Self::named(&name, release),
         }
     }
@@ -167,5 +169,24 @@ fn shown(name: &str) -> String {
             format!("the option `{}` of `{}`", words(option), words(command))
         }
         None => format!("`{}`", words(name)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::model::commands::COMMANDS;
+
+    #[test]
+    fn the_model_has_a_command_in_the_releases_whose_real_server_has_it() {
+        let all = COMMANDS.iter().flat_map(|it| it.subcommands.iter().chain([it]));
+        for command in all {
+            for release in [Release::Redis70, Release::Redis72, Release::Redis84, Release::Valkey9]
+            {
+                let is_real =
+                    servers_with(command.full_name).any(|it| it == nearest_server(release));
+                assert_eq!(command.is_in(release), is_real, "{} {release:?}", command.full_name);
+            }
+        }
     }
 }

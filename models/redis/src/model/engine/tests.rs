@@ -242,18 +242,32 @@ fn every_kind_of_value_reaches_another_server() {
         "RPUSH l b a b",
         "ZADD z 1.5 a inf b 1700000000000 c",
         "PEXPIRE l 1000",
+        "SADD t 2 1",
+        "XGROUP CREATE x g 0 MKSTREAM",
+        "XADD x 1 f v",
+        "XADD x 2 other w",
+        "XREADGROUP GROUP g ann STREAMS x >",
+        "XDEL x 1",
     ] {
         run(&mut master, 0, line);
     }
     let mut replica = Engine::default();
     replica.replace_all(&master.copy(), at_ms(0));
     let mut neighbour = Engine::default();
-    for key in ["s", "h", "l", "z"] {
+    for key in ["s", "h", "l", "z", "t", "x"] {
         let value = master.data.keyspace.find(key.as_bytes()).expect("is there");
         let words = [Bytes::from("RESTORE"), key.into(), "0".into(), commands::dump(value)];
         assert_eq!(neighbour.execute(&words, at_ms(0)), Reply::OK);
     }
-    for line in ["GET s", "HGETALL h", "LRANGE l 0 -1", "ZRANGE z 0 -1 WITHSCORES"] {
+    for line in [
+        "GET s",
+        "HGETALL h",
+        "LRANGE l 0 -1",
+        "ZRANGE z 0 -1 WITHSCORES",
+        "SMEMBERS t",
+        "XINFO STREAM x FULL",
+        "MEMORY USAGE x",
+    ] {
         let reply = run(&mut master, 0, line);
         assert_eq!(run(&mut replica, 0, line), reply);
         assert_eq!(run(&mut neighbour, 0, line), reply);
@@ -311,6 +325,26 @@ fn chance_is_the_servers_own() {
     };
     assert_eq!(draws(1), draws(1));
     assert_ne!(draws(1), draws(2));
+}
+
+#[test]
+fn the_seed_decides_which_tickets_are_drawn() {
+    let draws = |stream| {
+        let mut engine = Engine::new(Random::new(1, stream));
+        run(&mut engine, 0, "SADD tickets 1 2 3 4 5 6 7 8 9 10 11 12");
+        ["SRANDMEMBER tickets 3", "SPOP tickets 5", "SPOP tickets"]
+            .map(|it| run(&mut engine, 0, it))
+    };
+    assert_eq!(draws(1), draws(1));
+    assert_ne!(draws(1), draws(2));
+}
+
+#[test]
+fn the_ids_of_a_stream_grow_while_the_clock_goes_back() {
+    let mut engine = Engine::default();
+    for (now_ms, id) in [(500, "500-0"), (500, "500-1"), (90, "500-2"), (501, "501-0")] {
+        assert_eq!(run(&mut engine, now_ms, "XADD orders * f v"), Reply::Bulk(id.into()));
+    }
 }
 
 #[test]

@@ -391,3 +391,26 @@ fn who_listens_to_a_lost_slots_channel_is_told_so_in_its_own_protocol() {
     assert!(matches!(&told[0], Some(Reply::Array(words)) if words.len() == 3), "{told:?}");
     assert!(matches!(&told[1], Some(Reply::Push(words)) if words.len() == 3), "{told:?}");
 }
+
+#[test]
+fn a_blocked_client_is_sent_after_its_slot() {
+    let mut rig = cluster();
+    let worker = rig.client(3);
+    rig.tell(worker, "BRPOP foo 0");
+    assert_eq!(rig.hear(worker, 500), None);
+    let Some(Reply::Bulk(id)) = rig.ask(1, "CLUSTER MYID") else { panic!("no id") };
+    let give = format!("CLUSTER SETSLOT 12182 NODE {}", String::from_utf8_lossy(&id));
+    assert_eq!(rig.ask(3, &give), Some(Reply::OK));
+    assert_eq!(error(rig.hear(worker, 500)), "MOVED 12182 10.0.0.1:6379");
+}
+
+#[test]
+fn a_blocked_client_hears_that_its_master_is_cut_off() {
+    let mut rig = cluster();
+    let worker = rig.client(3);
+    rig.tell(worker, "XREAD BLOCK 0 STREAMS foo $");
+    for node in [1, 2, 4, 5, 6] {
+        rig.cut(3, node);
+    }
+    assert_eq!(error(rig.hear(worker, 12_000)), "CLUSTERDOWN The cluster is down");
+}

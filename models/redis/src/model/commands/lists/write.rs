@@ -5,7 +5,7 @@ use bytes::Bytes;
 use super::{List, place};
 use crate::model::commands::{
     NOT_NEGATIVE, SYNTAX_ERROR, WRONG_TYPE, attempt, count, integer, is_option, not_negative,
-    places, word, wrong_arity,
+    places, wrong_arity,
 };
 use crate::model::engine::Data;
 use crate::model::events::EventClasses;
@@ -26,14 +26,6 @@ impl End {
             _ if is_option(word, "right") => Ok(Self::Tail),
             _ => Err(SYNTAX_ERROR),
         }
-    }
-
-    /// The word that Redis propagates. Source: `server.c`, `shared.left` and `shared.right`.
-    pub(crate) const fn name(self) -> Bytes {
-        word(match self {
-            Self::Head => "left",
-            Self::Tail => "right",
-        })
     }
 
     fn push(self, list: &mut List, element: Bytes) {

@@ -23,6 +23,8 @@ pub(crate) fn spop(data: &mut Data, arguments: &[Bytes]) -> Reply {
         let drawn = draw(data, key, count.unwrap_or(1))?;
         if remove(data, key, &drawn, "spop") > 0 {
             if count.is_some() && !data.keyspace.contains(key) {
+                // Redis answers with the union of this one set, which counts as a read.
+                data.lookups.hits += 1;
                 data.propagate_as([vec![word("DEL"), key.clone()]]);
             } else {
                 let removal = |member: &Bytes| vec![word("SREM"), key.clone(), member.clone()];

@@ -171,3 +171,27 @@ fn a_key_that_expires_unasked_is_deleted_in_the_file() {
     deletions.sort();
     assert_eq!(deletions, ["DEL a", "DEL b"].map(words), "no transaction");
 }
+
+#[test]
+fn drawn_tickets_stay_drawn_and_delivered_orders_stay_pending() {
+    let mut bench = Bench::new(AppendFsync::Always);
+    bench.done("SADD tickets 1 2 3 4 5 6 7 8 9");
+    bench.done("XGROUP CREATE orders shop $ MKSTREAM");
+    for _ in 0..3 {
+        bench.done(
+            "EVAL \"redis.call('XADD', 'orders', '*', 't', redis.call('SPOP', 'tickets'))\" 0",
+        );
+        bench.pass(10);
+    }
+    bench.done("XREADGROUP GROUP shop ann COUNT 2 STREAMS orders >");
+    bench.pass(4000);
+    let state = |bench: &mut Bench| {
+        ["SMEMBERS tickets", "XRANGE orders - +", "XPENDING orders shop - + 9"]
+            .map(|it| bench.done(it))
+    };
+    let before = state(&mut bench);
+    assert!(before[2].starts_with("*2") && before[2].contains(":4000"), "{before:?}");
+    bench.restart();
+    bench.give(Input::Timer(LOADED));
+    assert_eq!(state(&mut bench), before);
+}

@@ -3,6 +3,7 @@
 mod beside_redis;
 mod failover;
 mod handshake;
+mod queues;
 mod refusals;
 mod state;
 mod writes;

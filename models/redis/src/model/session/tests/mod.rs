@@ -2,6 +2,7 @@
 
 mod clients;
 mod keyspace;
+mod missing;
 mod releases;
 mod subscriptions;
 mod transactions;
