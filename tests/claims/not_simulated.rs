@@ -6,7 +6,6 @@ use bytes::Bytes;
 use fencepost::own::machine::{Context, Input, Machine};
 use fencepost::own::{Message, OwnServers};
 use fencepost::prelude::*;
-use fencepost::scenario::Failure;
 use fencepost_core::machine::NodeId;
 use fencepost_redis::model::server::{RedisSettings, Server};
 
@@ -16,7 +15,7 @@ struct Careless(&'static [&'static str]);
 impl Machine for Careless {
     fn handle(&mut self, input: Input<'_>, context: &mut Context<'_>) {
         match input {
-            Input::Started => drop(context.connect(NodeId(1))),
+            Input::Started => _ = context.connect(NodeId(1)),
             Input::Connected { connection } => {
                 let words = self.0.iter().copied().map(Bytes::from);
                 context.send(connection, Message::Redis(words.collect()));
@@ -48,8 +47,8 @@ fn a_run_names_the_command_even_if_a_script_hides_the_error() {
 #[test]
 fn a_sweep_and_a_search_fail_with_that_name() {
     let (sale, kind) = (sale_with(HIDDEN), ViolationKind::Oversell);
-    let sweep = || drop(sale.clone().sweep(0..50).must_never(kind));
-    let search = || drop(sale.clone().search(Faults::everyday()).must_never(kind));
+    let sweep = || sale.clone().sweep(0..50).must_never(kind);
+    let search = || sale.clone().search(Faults::everyday()).must_never(kind);
     for claim in [&sweep as &dyn Fn(), &search] {
         let panic = catch_unwind(AssertUnwindSafe(claim)).expect_err("proves nothing");
         let text = panic.downcast_ref::<String>().expect("is a text");

@@ -5,7 +5,9 @@ use bytes::Bytes;
 use mlua::{Table, Value};
 
 use crate::model::Feature;
-use crate::model::commands::{Flags, NotForScripts, UNKNOWN_TO_SCRIPTS, error, lookup_in};
+use crate::model::commands::{
+    Flags, NotForScripts, UNKNOWN_TO_SCRIPTS, error, lookup_in, wrong_arity,
+};
 use crate::model::engine::Data;
 
 /// Source: the keys of `_G` and of `cjson` in the scripts of Redis 7.0.15, Redis 8.6.2 and Valkey 9.1.0.
@@ -38,13 +40,17 @@ pub(super) fn command(why: NotForScripts, arguments: &[Bytes], data: &mut Data) 
     let Some(command) = lookup_in(data.release, arguments) else {
         return data.note_missing(&error(UNKNOWN_TO_SCRIPTS), arguments);
     };
+    if why == NotForScripts::Arity {
+        // The argument too many may be an option of a later release.
+        return data.note_missing(&wrong_arity(command.full_name), arguments);
+    }
     // In the model these need a connection, which a script does not have.
     let is_allowed = match command.full_name {
         "cluster" => true,
         "wait" | "waitaof" => data.release.has(Feature::ScriptsCallBlockingCommands),
         _ => !command.flags.any_of(Flags::NOSCRIPT),
     };
-    if why == NotForScripts::Forbidden && is_allowed {
+    if is_allowed {
         data.lacks(format!("`{}` in scripts", command.full_name.to_ascii_uppercase()));
     }
 }

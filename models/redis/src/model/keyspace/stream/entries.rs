@@ -32,7 +32,7 @@ pub(crate) struct Entries {
     pub(crate) added: i64,
 }
 
-/// One listpack. It has at least one entry that is not deleted.
+/// One listpack. It has at least one entry. After exact trimming, all of them may be deleted.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Node {
     pub(super) entries: Vec<Entry>,
@@ -60,6 +60,10 @@ pub(crate) enum Threshold {
 impl Entries {
     pub(crate) fn len(&self) -> usize {
         self.nodes.iter().map(|node| node.live).sum()
+    }
+
+    fn is_empty(&self) -> bool {
+        self.iter().next().is_none()
     }
 
     /// The entries from one ID to another, both included.
@@ -100,6 +104,7 @@ impl Entries {
     /// these leave their node.
     pub(crate) fn set_last_id(&mut self, id: StreamId) {
         self.last_id = id;
+        self.nodes.retain(|node| node.first_id() <= id);
         if let Some(node) = self.nodes.back_mut() {
             node.entries.retain(|entry| entry.id <= id);
         }
@@ -147,13 +152,14 @@ impl Entries {
         let is_old = |id: StreamId| below.is_none_or(|below| id < below);
         let mut removed = 0;
         while let Some(node) = self.nodes.front_mut()
+            && removed < most
             && removed + node.live <= trim.limit
         {
             let is_whole = removed + node.live <= most && is_old(node.last_id());
             if is_whole || !trim.is_approximate {
                 removed += node.delete(most - removed, |entry| is_old(entry.id));
             }
-            if node.live > 0 {
+            if !is_whole {
                 break;
             }
             self.nodes.pop_front();
@@ -163,7 +169,7 @@ impl Entries {
 
     /// Whether `XDEL` has left a gap at this ID or after it. Source: `streamRangeHasTombstones`.
     pub(super) fn has_gap_from(&self, id: StreamId) -> bool {
-        !self.nodes.is_empty() && self.max_deleted_id >= id.max(self.first_id())
+        !self.is_empty() && self.max_deleted_id >= id.max(self.first_id())
     }
 
     /// How many entries were ever added up to an ID. That is known only at the ends of the stream.
@@ -173,7 +179,7 @@ impl Entries {
         let first_id = self.first_id();
         if id > self.last_id {
             None
-        } else if id == self.last_id || self.nodes.is_empty() {
+        } else if id == self.last_id || self.is_empty() {
             Some(self.added)
         } else if id <= first_id && self.max_deleted_id < first_id {
             let length = i64::try_from(self.len()).ok()?;

@@ -90,7 +90,7 @@ impl Reader<'_> {
             let (id, is_deleted) = (words.id()?, words.number()? == 1);
             Some(Entry { id, is_deleted, fields: words.list(Self::word)? })
         })?;
-        let has_entry = entries.iter().any(|entry| !entry.is_deleted);
+        let has_entry = !entries.is_empty();
         let mut node = Node::default();
         entries.into_iter().for_each(|entry| node.push(entry));
         has_entry.then_some(node)
