@@ -52,7 +52,7 @@ def main():
         left_out = list(known.left_out.get(file, {}))
         served = module.run(options.checkout, file, options.fencepost, left_out)
         # What kazoo's tests are not given, the real servers do not have here either.
-        beside = left_out if module is kazoo_tests else []
+        beside = [name for name in left_out if module is kazoo_tests or known.left_out[file][name] == "own-server"]
         real = module.run(options.checkout, file, None, beside) if options.beside_real else None
         suite.add(file, served, real)
         print(suite.line(file), flush=True)

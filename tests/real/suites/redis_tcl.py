@@ -14,7 +14,7 @@ from fixtures import RealRedis, Served
 from suites.outcome import FAILED, OUTSIDE, PASSED, SKIPPED, Outcome, numbered
 
 HERE = os.path.dirname(os.path.abspath(__file__))
-# With `unit/scripting` stands what runs it: without the half that runs each script as a function.
+# Beside a file stands the script that runs it, if it needs one. Each script says why.
 FILES = {
     "unit/type/string": None,
     "unit/type/incr": None,
@@ -33,6 +33,8 @@ FILES = {
     "unit/protocol": None,
     "unit/pause": None,
 }
+# A real server can switch its append-only file on, so it runs these unchanged.
+WITH_AOF = ("unit/type/stream", "unit/type/stream-cgroups")
 SCENARIO = """
 title = "Redis's own tests"
 lock.recipe = "none"
@@ -46,7 +48,7 @@ scripts, pub/sub, pauses and the protocol; the others are about types and about 
 they start themselves. A server is new for each file, and clients may send `DEBUG`. `unit/scripting` runs nearly all of its tests twice, each
 script as a function and by `EVAL`: run is the second half, on the real server too, since the model has no functions.
 Of `unit/type/list` the block about commands is run, without its setting for the size of nodes.
-The files about streams are run without switching the append-only file on.
+On the model, the files about streams are run without switching the append-only file on.
 `DEBUG DIGEST-VALUE` is not asked for (`--ignore-digest`).
 """
 # So long a test may say nothing.
@@ -79,7 +81,8 @@ def servers_of(fencepost):
 def run(checkout, file, fencepost, left_out):
     """What became of the tests of a file, against `fencepost serve`, or against a real server where it is None."""
     tests = os.path.join(os.path.abspath(checkout), "tests")
-    unit = os.path.relpath(FILES[file], tests) if FILES[file] else file
+    is_as_it_is = not FILES[file] or (not fencepost and file in WITH_AOF)
+    unit = file if is_as_it_is else os.path.relpath(FILES[file], tests)
     with servers_of(fencepost) as servers, tempfile.NamedTemporaryFile("w") as skipped:
         host, port = servers.address("redis")
         skipped.write("\n".join(left_out))

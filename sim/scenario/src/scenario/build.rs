@@ -50,9 +50,7 @@ pub enum Failure {
         fitting: String,
     },
     /// The user's own code has asked the simulated Redis for something that only a real one has.
-    #[error(
-        "the simulated Redis lacks {what}. Real Redis has it, so this test proves nothing: {next_step}"
-    )]
+    #[error("the simulated Redis lacks {what}. Real Redis has it: {next_step}")]
     NotSimulated {
         /// A command, an option or a library of Lua.
         what: String,

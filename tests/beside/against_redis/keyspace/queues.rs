@@ -40,7 +40,8 @@ const TEMPLATES: &[&str] = &[
     "XREVRANGE stream bound bound COUNT count",
     "XREAD COUNT count STREAMS stream stream id id",
     "XREAD STREAMS stream position",
-    "XSETID stream id setid-option*",
+    // Not below a deleted entry, which Redis 7.0 accepts by mistake: see FIDELITY.md.
+    "XSETID e 9-900 setid-option*",
     "XGROUP CREATE stream group position create-option*",
     "XGROUP CREATE stream group 0 MKSTREAM",
     "XGROUP SETID stream group position create-option*",

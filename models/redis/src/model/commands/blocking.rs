@@ -12,6 +12,7 @@ use super::lists::{self, End};
 use super::{
     DataHandler, NO_KEYS, SYNTAX_ERROR, WRONG_TYPE, attempt, is_option, positive, sorted_sets, word,
 };
+use crate::model::Feature;
 use crate::model::engine::{Awaited, Data, Wait};
 use crate::model::number::{LongDouble, parse_i64};
 use crate::model::resp::Reply;
@@ -45,7 +46,7 @@ fn pop(data: &mut Data, arguments: &[Bytes], awaited: Awaited, plain: Plain) -> 
         let timeout_ms = timeout_ms(timeout)?;
         let Some(key) = first_filled(data, keys, &awaited)? else {
             let again = |key: &Bytes| vec![name.clone(), key.clone(), timeout.clone()];
-            data.wait = Some(Wait::new(awaited, timeout_ms, keys, again));
+            data.wait = Some(wait(data, awaited, timeout_ms, keys, arguments, again));
             return Ok(Reply::NilArray);
         };
         let mut reply = vec![Reply::Bulk(key.clone())];
@@ -94,7 +95,7 @@ pub(super) fn blmpop(data: &mut Data, arguments: &[Bytes]) -> Reply {
         Ok(pop.run(data)?.unwrap_or_else(|| {
             let rest = &arguments[3 + pop.keys.len()..];
             let again = |key: &Bytes| [&arguments[..2], &[word("1"), key.clone()], rest].concat();
-            data.wait = Some(Wait::new(Awaited::List, timeout_ms, pop.keys, again));
+            data.wait = Some(wait(data, Awaited::List, timeout_ms, pop.keys, arguments, again));
             Reply::NilArray
         }))
     })
@@ -133,6 +134,19 @@ impl<'a> ManyPop<'a> {
         let elements = run(data, plain, &[key.clone(), self.count.min(length).to_string().into()]);
         Ok(Some(Reply::Array(vec![Reply::Bulk(key.clone()), elements])))
     }
+}
+
+/// Redis 7.0 serves a client from the key that was filled. Later releases run its whole command again.
+fn wait(
+    data: &Data,
+    awaited: Awaited,
+    timeout_ms: i64,
+    keys: &[Bytes],
+    whole: &[Bytes],
+    for_key: impl Fn(&Bytes) -> Vec<Bytes>,
+) -> Wait {
+    let repeats = data.release.has(Feature::RepeatsBlockedCommands);
+    Wait::new(awaited, timeout_ms, keys, |key| if repeats { whole.to_vec() } else { for_key(key) })
 }
 
 fn first_filled<'a>(

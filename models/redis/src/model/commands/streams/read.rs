@@ -187,15 +187,21 @@ impl<'a> Read<'a> {
     fn wait(&self, data: &Data, timeout_ms: i64, starts: &[StreamId]) -> Wait {
         /// Source: `XREAD_BLOCKED_DEFAULT_COUNT`.
         const DEFAULT_COUNT: &str = "1000";
+        let awaited = self.reader.map_or(Awaited::Stream, |(it, _)| Awaited::Group(it.clone()));
+        let id =
+            |after: &StreamId| if self.reader.is_some() { word(">") } else { after.to_bytes() };
+        let ids: Vec<Bytes> = starts.iter().map(id).collect();
+        if data.release.has(Feature::RepeatsBlockedCommands) {
+            let whole = [self.head, &[word("STREAMS")], self.keys, &ids].concat();
+            return Wait::new(awaited, timeout_ms, self.keys, |_| whole.clone());
+        }
         let mut head = self.head.to_vec();
-        if self.count == 0 && !data.release.has(Feature::RepeatsBlockedCommands) {
+        if self.count == 0 {
             head.extend([word("COUNT"), word(DEFAULT_COUNT)]);
         }
-        let command = |(key, after): (&Bytes, &StreamId)| {
-            let id = if self.reader.is_some() { word(">") } else { after.to_bytes() };
+        let command = |(key, id): (&Bytes, Bytes)| {
             (key.clone(), [&head[..], &[word("STREAMS"), key.clone(), id]].concat())
         };
-        let awaited = self.reader.map_or(Awaited::Stream, |(it, _)| Awaited::Group(it.clone()));
-        Wait { awaited, timeout_ms, keys: self.keys.iter().zip(starts).map(command).collect() }
+        Wait { awaited, timeout_ms, keys: self.keys.iter().zip(ids).map(command).collect() }
     }
 }
