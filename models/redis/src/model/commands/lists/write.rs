@@ -13,14 +13,14 @@ use crate::model::keyspace::Stored;
 use crate::model::resp::Reply;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum End {
+pub(crate) enum End {
     Head,
     Tail,
 }
 
 impl End {
     /// Source: `getListPositionFromObjectOrReply`.
-    fn parse(word: &[u8]) -> Result<Self, Reply> {
+    pub(crate) fn parse(word: &[u8]) -> Result<Self, Reply> {
         match word {
             _ if is_option(word, "left") => Ok(Self::Head),
             _ if is_option(word, "right") => Ok(Self::Tail),
