@@ -182,50 +182,64 @@ fn drawn_sale(case: u64) -> Scenario {
     }
 }
 
-/// Returns the faults of a test that stand for a margin or a case of `check`. One of them has to fail.
-fn faults_for(name: &str, size: Duration, master: Who<'_>) -> Vec<Fault> {
-    let down = |fault: Fault| vec![fault.clone().lasting(SECOND / 10), fault.lasting(5 * SECOND)];
-    match name {
-        "pause" => vec![Fault::pause(Who::Holder).lasting(size)],
-        "cut" => vec![Fault::partition([Who::Holder]).lasting(size)],
-        "late-write" => vec![Fault::late_write(Who::Holder).lasting(size)],
-        "holder-killed" => vec![Fault::restart(Who::Holder)],
-        "connection-reset" => vec![Fault::connection_reset(Who::Holder)],
-        "master-dies" => vec![Fault::power_loss(master)],
-        "master-cut-off" => vec![Fault::partition([master, Who::Holder]).lasting(30 * SECOND)],
-        "planned-failover" => vec![Fault::failover()],
-        "server-killed" => down(Fault::restart(master)),
-        "server-power-loss" => down(Fault::power_loss(master)),
-        _ => Vec::new(),
+/// Returns the fault of a test that stands for a margin or a case of `check`.
+fn fault_for(name: &str, size: Option<Duration>, master: Who<'_>) -> Option<Fault> {
+    let fault = match name {
+        "pause" => Fault::pause(Who::Holder),
+        "cut" => Fault::partition([Who::Holder]),
+        "late-write" => Fault::late_write(Who::Holder),
+        "holder-killed" => Fault::restart(Who::Holder),
+        "connection-reset" => Fault::connection_reset(Who::Holder),
+        "master-dies" | "server-power-loss" => Fault::power_loss(master),
+        "master-cut-off" => Fault::partition([master, Who::Holder]),
+        "server-killed" => Fault::restart(master),
+        "planned-failover" => return Some(Fault::failover()),
+        _ => return None,
+    };
+    Some(Fault { length: size, ..fault })
+}
+
+/// Asserts that no plain test is green under a fault with which `check` loses data.
+fn agrees_with_check(cases: std::ops::Range<u64>) {
+    let (mut tried, mut green) = (0, Vec::new());
+    for case in cases.clone() {
+        let sale = drawn_sale(case);
+        let check = Check::new(Question::of_file("sale", &sale.to_toml(), &[]).unwrap());
+        let report = check.troubles(&mut |_| std::ops::ControlFlow::Continue(())).unwrap();
+        let margins = report
+            .margins
+            .iter()
+            .filter_map(|it| Some((it.fault, Some(Duration::from_millis(it.lost_data_ms?)))));
+        let losses = report.cases.iter().filter(|it| it.level == Level::LosesData);
+        let losses = losses.map(|it| (it.name, report.run(it.name).unwrap().faults[0].length));
+        let master =
+            if sale.lock.as_str() == "redlock" { Who::Node("redis-1") } else { Who::Master };
+        for (name, size) in margins.chain(losses) {
+            let Some(fault) = fault_for(name, size, master) else { continue };
+            let test = sale.clone().with_faults([fault.clone()]).sweep(0..20);
+            tried += 1;
+            if red(|| test.must_never(Oversell)).is_none() {
+                eprintln!("GREEN case {case}, {}: {fault}", sale.title);
+                green.push(format!("case {case}, {}: {fault}", sale.title));
+            }
+        }
     }
+    assert!(
+        tried >= 3 * cases.count() && green.is_empty(),
+        "{} of {tried}:\n{}",
+        green.len(),
+        green.join("\n")
+    );
 }
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
-fn no_plain_test_is_green_under_a_fault_with_which_check_loses_data() {
-    let (mut tried, mut green) = (0, Vec::new());
-    for case in 0..8 {
-        let t0 = std::time::Instant::now();
-        let sale = drawn_sale(case);
-        let check = Check::new(Question::of_file("sale", &sale.to_toml(), &[]).unwrap());
-        let report = check.troubles(&mut |_| std::ops::ControlFlow::Continue(())).unwrap();
-        eprintln!("case {case} check {:?}", t0.elapsed());
-        let margins = report.margins.iter().filter_map(|it| Some((it.fault, it.lost_data_ms?)));
-        let cases = report.cases.iter().filter(|it| it.level == Level::LosesData);
-        let master =
-            if sale.lock.as_str() == "redlock" { Who::Node("redis-1") } else { Who::Master };
-        for (name, size) in margins.chain(cases.map(|it| (it.name, 0))) {
-            let faults = faults_for(name, Duration::from_millis(size), master);
-            let is_green = |fault: &Fault| {
-                red(|| sale.clone().with_faults([fault.clone()]).sweep(0..20).must_never(Oversell))
-                    .is_none()
-            };
-            eprintln!("  {name} {size} {:?}", t0.elapsed());
-            tried += usize::from(!faults.is_empty());
-            if !faults.is_empty() && faults.iter().all(is_green) {
-                green.push(format!("case {case}, {}: {name} of {size} ms", sale.title));
-            }
-        }
-    }
-    assert!(tried >= 24 && green.is_empty(), "{} of {tried}:\n{}", green.len(), green.join("\n"));
+fn a_plain_test_on_few_servers_fails_wherever_check_loses_data() {
+    agrees_with_check(0..4);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_plain_test_on_many_servers_fails_wherever_check_loses_data() {
+    agrees_with_check(4..8);
 }

@@ -33,6 +33,13 @@ pub struct Place(Sort, usize);
 /// The kind of a message, whether its client waits for another one, and whether the fault names its two ends.
 type Sort = (Kind, bool, [bool; 2]);
 
+impl Place {
+    /// Whether the client is about to send its release, or has sent it.
+    pub fn is_release(&self) -> bool {
+        self.0.0.state == State::Releasing && self.0.0.phase != Phase::Coming
+    }
+}
+
 impl Opening {
     /// Returns a fault that begins this much later. A client that waits for its grant or releases its lock believes in
     /// no lock, so the fault gets its name.

@@ -12,7 +12,7 @@ use fencepost_search::anytime::{Place, openings};
 use fencepost_world::logging;
 
 use super::runs;
-use crate::scenario::{Recipe, Scenario};
+use crate::scenario::{Recipe, Scenario, Shop};
 
 /// Each event is tried in this many turns. The first holder meets new connections, and the second one has waited.
 const TURNS: u32 = 3;
@@ -21,7 +21,10 @@ const TURNS: u32 = 3;
 const MOST_RUNS: usize = 500;
 
 /// Of these, so many may go to the runs that show the moments of a seed.
-const MOST_PROBES: usize = 60;
+const MOST_PROBES: usize = 80;
+
+/// One with busy buyers, and perhaps one with idle ones.
+const PROBES_OF_GROUP: usize = 2;
 
 /// The moments are spread over the first seeds of a sweep.
 const MOST_SEEDS: usize = 20;
@@ -43,6 +46,8 @@ enum Moment {
     Message(Place),
     /// No fault interrupts a task of the user, so one that is to stop a message begins before the task wakes.
     BeforeTask(Place),
+    /// A release among buyers that come and go. It does harm only by chance, so it comes under each seed.
+    LateRelease(u64, Place),
 }
 
 impl Moved {
@@ -50,9 +55,33 @@ impl Moved {
     pub fn of(&self, scenario: &Scenario) -> Option<Scenario> {
         match self.moment {
             Moment::Event(..) => scenario.with_faults_at(self.seed, &self.faults),
+            Moment::LateRelease(..) => {
+                with_idle_buyers(scenario)?.with_faults_at(self.seed, &self.faults)
+            }
             _ => scenario.clone().with_longest_work().with_faults_at(self.seed, &self.faults),
         }
     }
+}
+
+/// The owner of a reentrant lock has the same name in each hold, so its late release can remove its next lock. It has
+/// to come back at the right time, which a buyer that orders without a break never does.
+fn with_idle_buyers(scenario: &Scenario) -> Option<Scenario> {
+    let lease = scenario.granted_lease().filter(|_| scenario.lock.is_reentrant())?;
+    let mut idle = scenario.clone().with_longest_work();
+    idle.shop.buyer.browse = (Duration::ZERO, lease.saturating_mul(2));
+    (scenario.shop.buyer.browse == Shop::default().buyer.browse).then_some(idle)
+}
+
+/// Whether a fault can make a client's release late.
+fn holds_up_holder(fault: &Fault) -> bool {
+    fault.kind().is_of_links()
+        && fault.length.is_some()
+        && !fault.counts_from_message
+        && names_holder(fault)
+}
+
+fn names_holder(fault: &Fault) -> bool {
+    fault.action.nodes().iter().any(|it| [HOLDER, REQUESTER].contains(it))
 }
 
 /// The faults that move together, by their places in the scenario.
@@ -86,7 +115,18 @@ pub fn all(scenario: &Scenario, seed: u64, groups: &[Group]) -> Result<Vec<Moved
     let (plan, mut all) = (scenario.written_plan(), Vec::new());
     for group in groups {
         let faults = Vec::from_iter(group.iter().map(|it| (*it, plan[*it].clone())));
-        all.extend(at_events(seed, &faults).chain(at_messages(scenario, seed, &faults)?));
+        all.extend(at_events(seed, &faults));
+        all.extend(at_messages(&scenario.clone().with_longest_work(), seed, &faults)?);
+        if let [(_, fault)] = &faults[..]
+            && let Some(idle) = with_idle_buyers(scenario).filter(|_| holds_up_holder(fault))
+        {
+            all.extend(at_messages(&idle, seed, &faults)?.into_iter().filter_map(|it| {
+                let Moment::Message(place) = it.moment else { return None };
+                place
+                    .is_release()
+                    .then_some(Moved { moment: Moment::LateRelease(seed, place), ..it })
+            }));
+        }
     }
     Ok(all)
 }
@@ -101,10 +141,11 @@ pub fn spread(
     seeds: impl Iterator<Item = u64>,
     groups: &[Group],
 ) -> Result<Vec<Moved>, (u64, String)> {
-    let seeds = seeds.take((MOST_PROBES / groups.len().max(1)).clamp(1, MOST_SEEDS));
+    let seeds =
+        seeds.take((MOST_PROBES / PROBES_OF_GROUP / groups.len().max(1)).clamp(1, MOST_SEEDS));
     let (mut choices, mut probes) = (BTreeMap::<_, Vec<Moved>>::new(), 0);
     for seed in seeds {
-        probes += groups.len();
+        probes += PROBES_OF_GROUP * groups.len();
         for moved in all(scenario, seed, groups).map_err(|why| (seed, why))? {
             let group = Vec::from_iter(moved.faults.iter().map(|it| it.0));
             choices.entry((group.len(), group, moved.moment.clone())).or_default().push(moved);
@@ -143,16 +184,13 @@ fn at_messages(
     seed: u64,
     faults: &[(usize, Fault)],
 ) -> Result<Vec<Moved>, String> {
-    let scenario = scenario.clone().with_longest_work();
     let Some((_, first)) = faults.iter().min_by_key(|it| wait(&it.1)) else {
         return Ok(Vec::new());
     };
     let calm = scenario.without_faults_at(seed, &Vec::from_iter(faults.iter().map(|it| it.0)));
     let calm = logging::muted(true, || runs::run(&calm, seed))?;
     // A fault that names the holder needs a moment that has one.
-    let names_holder =
-        |it: &&Fault| it.action.nodes().iter().any(|it| [HOLDER, REQUESTER].contains(it));
-    let leading = faults.iter().map(|it| &it.1).find(names_holder).unwrap_or(first);
+    let leading = faults.iter().map(|it| &it.1).find(|it| names_holder(it)).unwrap_or(first);
     let found = openings(&calm.run.history, scenario.opens_after(), &leading.action);
     let mut all =
         Vec::from_iter(found.iter().map(|it| (it.clone(), Moment::Message(it.place.clone()))));
@@ -232,7 +270,7 @@ mod tests {
         let sale = Scenario::redis().with_faults(vec![Fault::restart(Who::Master); 9]);
         let (sale, groups) = (sale.clone().with_fixed_duration(None), without_a_moment(&sale));
         let moved = spread(&sale, 0..1, &groups).unwrap();
-        assert_eq!(moved.len() + groups.len(), MOST_RUNS);
+        assert_eq!(moved.len() + PROBES_OF_GROUP * groups.len(), MOST_RUNS);
         let has_share =
             |group: &Group| moved.iter().any(|it| it.faults.iter().map(|it| &it.0).eq(group));
         assert!(groups.iter().all(has_share));
