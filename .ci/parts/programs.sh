@@ -36,6 +36,7 @@ part-try-databases() {
     # This also installs the libraries, which the two commands below would do at the same time.
     run .ci/with-programs python tests/real/orm_versions.py
     real cures "$fencepost" 'last item'
+    real flash_sales.py "$fencepost"
     for suite in "${suites[@]}"; do
         case $suite in
             cures) real cures "$fencepost" ;;

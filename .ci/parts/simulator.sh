@@ -57,7 +57,6 @@ part-live() (
     status=0
     "${beside[@]}" --skip transcripts::releases:: --skip against_zookeeper:: || status=$?
     wait $!
-    run "$(.ci/venv live redis)/bin/python" tests/real/flash_sales.py
     exit "$status"
 )
 

@@ -88,7 +88,8 @@ pub mod prelude {
         own::{self, Node, OwnLock, ReleaseOutcome},
         report,
         scenario::{
-            Backend, Failure, FaultKind, Fencing, Outcome, Recipe, Scenario, StockPlace, TokenFrom,
+            Backend, Failure, FaultKind, Fencing, Outcome, Recipe, Reload, Scenario, StockPlace,
+            TokenFrom,
         },
     };
 }
@@ -96,7 +97,7 @@ pub mod prelude {
 pub mod scenario {
     #![doc = include_str!("doc/scenario.md")]
 
-    pub use fencepost_core::shop::{Fencing, StockPlace, TokenFrom};
+    pub use fencepost_core::shop::{Fencing, Reload, StockPlace, TokenFrom};
     pub use fencepost_databases::backends::{mysql::MySql, postgresql::PostgreSql};
     pub use fencepost_databases::recipes::mysql::GetLockSettings;
     pub use fencepost_faults::{FaultKind, RandomFaults};

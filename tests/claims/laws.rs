@@ -185,6 +185,7 @@ fn every_kind_of_violation_has_a_fault_that_brings_it_about() {
             "job-ran-twice" | "job-missed" => of_corpus("scheduled-job"),
             "too-many-holders" => of_corpus("redis-permits"),
             "no-progress" => of_corpus("every-order-refused"),
+            "undersell" => of_corpus("stock-in-redis-lost-key"),
             new => panic!("name a scenario that shows {new}"),
         };
         scenario.sweep(0..2_000).must_find(kind);

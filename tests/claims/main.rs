@@ -40,6 +40,7 @@ mod real_commands;
 mod recipes;
 mod redis_releases;
 mod redis_stock;
+mod reload;
 mod redisson;
 mod redlock;
 mod replicas;

@@ -35,6 +35,10 @@ fn script_under(fault: &str) -> Scenario {
     Scenario::from_toml("sale", &text).expect("a valid scenario")
 }
 
+fn run(text: &str) -> Outcome {
+    outcome_of(&Scenario::from_toml("sale", text).expect("a valid scenario"))
+}
+
 fn loss(outcome: &Outcome) -> Option<Loss> {
     let oversale = outcome.verdict.first(ViolationKind::Oversell).expect("an oversale");
     LostWrite::behind(&outcome.run.history, oversale.record).expect("two deductions").loss
@@ -67,7 +71,7 @@ fn a_master_that_dies_before_it_replicates_a_deduction_takes_one_line() {
 
 #[test]
 fn the_stories_show_the_lost_write_and_the_cure() {
-    let names = ["race", "failover", "two-masters", "old-snapshot"]
+    let names = ["race", "failover", "two-masters", "old-snapshot", "reload"]
         .map(|it| format!("stock-in-redis-{it}"));
     let story = |name: &str| {
         let scenario = of_corpus(name);
@@ -164,7 +168,8 @@ fn an_item_without_an_order_is_counted_and_sets_no_level() {
     let books = outcome.verdict.books;
     assert_eq!((books.sold, books.missing(), books.oversold()), (8, 1, 0));
     assert_eq!(evidence::level_of(&scenario, &outcome), Level::Holds);
-    assert_eq!(evidence::no_violation(&outcome), evidence::MISSING);
+    let said = "nothing was oversold, but 1 item is neither left nor sold";
+    assert_eq!(evidence::no_violation(&outcome), said);
 }
 
 #[test]
@@ -224,4 +229,71 @@ fn one_run_that_ends_with_a_sold_item_on_offer_keeps_a_hunt_from_holding() {
     let [short, cured] = [short, cured].map(|it| evidence::Evidence::of(&it, &outcome_of(&it)));
     assert_eq!(cured.untested(None), None);
     assert_eq!(cured.plus(short).untested(None), Some(evidence::Untested::NoLaterSale));
+}
+
+#[test]
+fn the_stock_of_the_newest_master_counts() {
+    let sale = of_corpus("stock-in-redis-two-masters").but(|s| {
+        (s.duration, s.shop.lock_use.rivals_after) = (Duration::from_secs(20), Duration::from_secs(30));
+    });
+    let verdict = outcome_of(&sale).verdict;
+    assert_eq!((verdict.books.remaining, verdict.books.awaits_sale()), (2, true));
+}
+
+#[test]
+fn a_retry_that_takes_the_same_item_after_a_restart_is_no_oversale() {
+    let outcome = run(r#"duration = "30s"
+        backend = { kind = "redis" }
+        lock = { recipe = "conditional-update", stock_in = "redis" }
+        shop = { stock = 1, buyers = 1, retries = 3 }
+        faults = [
+            { kind = "partition", between = "redis", and = "buyer-1", when = { event = "stock-written" }, for = "1s" },
+            { kind = "power-loss", node = "redis", when = { event = "stock-written" }, for = "100ms" },
+        ]"#);
+    let deductions = outcome.run.history.notes().filter(|it| it.2.kind() == "stock-written");
+    assert_eq!((deductions.count(), outcome.verdict.books.sold), (2, 1));
+    assert_eq!(outcome.verdict.violations, []);
+}
+
+#[test]
+fn a_replica_that_copies_an_old_stock_has_not_restarted() {
+    let outcome = run(r#"duration = "45s"
+        backend = { kind = "redis-sentinel", down_after = "5s" }
+        lock = { recipe = "conditional-update", stock_in = "redis" }
+        shop = { stock = 1, buyers = 2, browse = "60s", opens = "10s", rivals_after = "30s" }
+        faults = [
+            { kind = "crash", node = "redis-1", at = "12s", for = "100ms" },
+            { kind = "power-loss", node = "redis-1", at = "30s" },
+        ]"#);
+    assert!(matches!(loss(&outcome), Some(Loss::Overwritten(_))), "{:?}", loss(&outcome));
+}
+
+#[test]
+fn a_write_raises_the_highest_token_in_redis() {
+    let sale = of_corpus("paused-holder").with_stock_in(StockPlace::Redis);
+    let sale = sale.but(|s| (s.shop.fencing, s.shop.stock) = (Fencing::Writes, 1));
+    let books = outcome_of(&sale).verdict.books;
+    assert_eq!((books.oversold(), books.fenced_off), (0, 1));
+}
+
+#[test]
+fn wait_follows_a_repeated_deduction_too() {
+    let outcome = run(r#"duration = "50s"
+        backend = { kind = "redis-sentinel", down_after = "5s" }
+        lock = { recipe = "conditional-update", stock_in = "redis", wait_replicas = 1 }
+        shop = { stock = 1, buyers = 2, retries = 3, order_id = true, browse = "60s", rivals_after = "30s" }
+        faults = [
+            { kind = "partition", between = "redis-1", and = ["redis-2", "redis-3"], at = "9s", for = "60s" },
+            { kind = "partition", between = "redis-1", and = "buyer-1", when = { event = "stock-written" }, for = "3s" },
+            { kind = "power-loss", node = "redis-1", at = "22s" },
+        ]"#);
+    assert!(outcome.run.history.notes().any(|it| it.2.kind() == "order-repeated"));
+    assert_eq!((outcome.verdict.books.sold, outcome.oversold()), (1, 0));
+}
+
+#[test]
+fn the_default_server_restarts_with_the_opening_stock() {
+    let crash = r#"{ kind = "crash", node = "redis", when = { event = "order-placed", nth = 4 }, for = "100ms" }"#;
+    let books = outcome_of(&script_under(crash)).verdict.books;
+    assert_eq!((books.sold, books.oversold()), (13, 4));
 }

@@ -424,6 +424,11 @@ impl Check {
             hold_ms: found.holds.first().copied().map_or(0, millis),
             is_role: scenario.lock.is_role(),
             uses_servers: scenario.uses_servers(),
+            is_lock: scenario.lock.is_lock(),
+            is_script: scenario.is_script_in_redis(),
+            is_beside_database: scenario.lock.is_lock()
+                && scenario.has_one_redis_master()
+                && scenario.redis_stock().is_none(),
             data: self.question.place_of_data(),
             run_version: self.question.run_version().map(str::to_owned),
             partly_run: known.and_then(|lock| lock.partly_run.clone()),

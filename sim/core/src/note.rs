@@ -458,6 +458,13 @@ pub enum Note {
         from: NodeId,
         order: u64,
     },
+    /// A buyer has set the stock on a Redis server to what the store had left.
+    StockReloaded { from: NodeId, stock: u64 },
+    /// A Redis server has refused a command on the stock, because its memory is full.
+    OutOfMemory {
+        /// The node that has sent the command.
+        from: NodeId,
+    },
 }
 
 /// Why an owner has lost its lock on a server.
@@ -676,6 +683,8 @@ impl Note {
             Self::SessionEnded { .. } => "session-ended",
             Self::StockHeld { .. } => "stock-held",
             Self::TurnedAway { .. } => "turned-away",
+            Self::StockReloaded { .. } => "stock-reloaded",
+            Self::OutOfMemory { .. } => "out-of-memory",
         }
     }
 }

@@ -153,6 +153,8 @@ pub struct Setup<'a> {
     pub stock: Option<(u64, Orders)>,
     /// The stock, if it is a key on the lock's Redis.
     pub redis_stock: Option<&'a RedisStock>,
+    /// Whether the command has ended with which a user fills the servers before a real program starts.
+    pub is_filled: Option<&'a std::rc::Rc<std::cell::Cell<bool>>>,
 }
 
 /// Returns the release with this name, from a product's list of releases.

@@ -125,7 +125,7 @@ fn close(outcome: &Outcome, lines: &mut Lines) {
         kinds if kinds.is_empty() && outcome.ends_blocked() => {
             fencepost_timeline::evidence::Untested::Blocked.in_words().to_owned()
         }
-        kinds if kinds.is_empty() => fencepost_timeline::evidence::no_violation(outcome).to_owned(),
+        kinds if kinds.is_empty() => fencepost_timeline::evidence::no_violation(outcome),
         kinds => format!("violated: {}", words::kinds(&kinds)),
     });
     lines.push(&books_line(outcome));

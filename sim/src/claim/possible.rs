@@ -28,6 +28,9 @@ pub fn require(scenario: &Scenario, kind: ViolationKind) {
         ViolationKind::LongWait if scenario.max_wait.is_none() => {
             "sets no bound (`Scenario::max_wait`)"
         }
+        ViolationKind::Undersell if scenario.redis_stock().is_none() => {
+            "has no stock in Redis (`with_stock_in`)"
+        }
         _ if kind.row().needs_jobs && scenario.shop.lock_use.job.is_none() => {
             "has no schedule (`LockUse::job`)"
         }

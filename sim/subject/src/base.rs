@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use fencepost_scenario::scenario::{Scenario, Shop};
+use fencepost_scenario::scenario::{Reload, Scenario, Shop};
 use fencepost_scenario::setting::{Setting, Unsettable, read_with};
 use toml::Value;
 
@@ -32,7 +32,10 @@ pub fn without_faults(scenario: Scenario) -> Scenario {
 /// Makes the sale last, and long enough for the runs that count rates.
 pub fn busy(scenario: Scenario) -> Scenario {
     scenario.but(|s| {
-        s.shop.stock = STOCK;
+        // Such a reload can sell an item twice, but only after Redis has sold the last one.
+        let must_sell_out =
+            s.redis_stock().is_some_and(|it| !it.is_filter && it.reload == Reload::WhenSoldOut);
+        s.shop.stock = if must_sell_out { 1 } else { STOCK };
         s.shop.lock_use.rivals_after = Duration::ZERO;
         // With fewer clients, no lock can have a holder too many.
         let permits = u16::try_from(s.lock.permits()).unwrap_or(Shop::MAX_BUYERS);

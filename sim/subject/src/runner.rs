@@ -166,7 +166,7 @@ impl<'w> Runner<'w> {
             self.note_refusal();
         }
         if outcome.verdict.books.redis.is_some() {
-            self.missing.lock().unwrap_or_else(PoisonError::into_inner).add(&outcome.verdict.books);
+            self.missing.lock().unwrap_or_else(PoisonError::into_inner).add(&outcome.verdict);
         }
         if !self.counts_tokens {
             outcome.verdict.violations.retain(|one| one.kind != ViolationKind::TokenRegression);

@@ -102,6 +102,9 @@ pub struct Evidence {
     /// The number of runs in which Redis deducted a piece that has no order, or lost the stock.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub seeds_with_missing: u64,
+    /// The most such pieces in one run.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub most_missing: u64,
     /// Whether a run has ended while Redis offered a sold piece again. Other runs cannot make up for that.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub offers_sold_piece: bool,
@@ -152,6 +155,7 @@ impl Evidence {
             seeds_with_all_faults: u64::from(declared.all(|fault| fault.fired)),
             fenced_off: books.fenced_off,
             seeds_with_missing: u64::from(lacks_pieces(books)),
+            most_missing: if lacks_pieces(books) { books.missing() } else { 0 },
             offers_sold_piece: books.awaits_sale() && books.surplus() > 0,
             ..Self::before(scenario)
         }
@@ -168,6 +172,11 @@ impl Evidence {
             lacks_rival: self.lacks_rival || more.lacks_rival,
             hits_unused_server: self.hits_unused_server || more.hits_unused_server,
             seeds_with_missing: self.seeds_with_missing.saturating_add(more.seeds_with_missing),
+            most_missing: if self.most_missing > more.most_missing {
+                self.most_missing
+            } else {
+                more.most_missing
+            },
             offers_sold_piece: self.offers_sold_piece || more.offers_sold_piece,
             is_blocked: self.is_blocked || more.is_blocked,
             fenced_off: self.fenced_off.saturating_add(more.fenced_off),
@@ -198,18 +207,39 @@ pub fn delays_beyond(fault: &Fault, time: Duration) -> bool {
 }
 
 /// The words with which the verdict on a run without violations begins.
-pub fn no_violation(outcome: &Outcome) -> &'static str {
-    match &outcome.verdict.books {
+pub fn no_violation(outcome: &Outcome) -> String {
+    let books = &outcome.verdict.books;
+    let found = match books {
         books if books.awaits_sale() => "nothing was oversold so far",
-        books if lacks_pieces(books) => MISSING,
+        books if lacks_pieces(books) => "nothing was oversold",
         _ if outcome.ends_blocked() => "no data was lost",
         _ => "nothing was wrong",
+    };
+    missing_items(books).map_or_else(|| found.to_owned(), |it| format!("{found}, but {it}"))
+}
+
+/// Counts the items of a stock in Redis that are gone without an order.
+pub fn missing_items(books: &Books) -> Option<String> {
+    let items = count(books.missing(), "item is", "items are");
+    lacks_pieces(books).then(|| format!("{items} neither left nor sold"))
+}
+
+impl Evidence {
+    /// The same as [`missing_items`] for many runs.
+    pub fn missing_items(self) -> Option<String> {
+        let items = match self.most_missing {
+            // An older report has only the seeds.
+            0 => "some items are".to_owned(),
+            1 => "1 item is".to_owned(),
+            most if self.seeds_with_missing == 1 => format!("{most} items are"),
+            most => format!("up to {most} items are"),
+        };
+        let seeds = count(self.seeds_with_missing, "seed", "seeds");
+        (self.seeds_with_missing > 0).then(|| format!("in {seeds}, {items} neither left nor sold"))
     }
 }
 
-pub const MISSING: &str = "nothing was oversold, but some items are neither left nor sold";
-
-/// Whether pieces of a stock in Redis are gone without an order. That is no violation.
+/// Whether pieces of a stock in Redis are gone without an order. That is a violation only if a test asks for `undersell`.
 pub const fn lacks_pieces(books: &Books) -> bool {
     books.redis.is_some() && books.missing() > 0
 }

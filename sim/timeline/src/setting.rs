@@ -3,7 +3,7 @@
 use fencepost_core::shop::Orders;
 use fencepost_core::shop::buyer::{BuyerSettings, LeaseCheck};
 
-use crate::scenario::{Backend, Recipe, Scenario, Shop};
+use crate::scenario::{Backend, Recipe, Reload, Scenario, Shop};
 use crate::words;
 
 /// Returns a line such as
@@ -66,6 +66,11 @@ fn habits(scenario: &Scenario) -> String {
             true => "the stock in Redis and in the store".to_owned(),
             false => "the stock in Redis".to_owned(),
         }),
+        match scenario.redis_stock().map(|it| it.reload) {
+            Some(Reload::WhenMissing) => Some("a reload when the key is missing".to_owned()),
+            Some(Reload::WhenSoldOut) => Some("a reload when Redis is sold out".to_owned()),
+            _ => None,
+        },
         match lease_check {
             LeaseCheck::None => None,
             LeaseCheck::BeforeWrite => Some("a lease check before each write".to_owned()),
@@ -101,6 +106,10 @@ fn lock(scenario: &Scenario) -> String {
     let version = version.unwrap_or_default();
     if *recipe == Recipe::None {
         return format!("no lock{backend}{version}");
+    }
+    if scenario.is_script_in_redis() {
+        let backend = if backend == " on redis" { "" } else { &backend };
+        return format!("no lock, a script in Redis{backend}{version}");
     }
     if !recipe.is_lock() {
         return format!("no lock, {name}{backend}{version}");

@@ -127,6 +127,8 @@ def main():
     with Servers() as servers:
         if is_chosen("last item"):
             fixes = [*cures[REDIS_PY].values(), *printed(REDIS_PY + " --set stock_in=redis").values()]
+            # flash_sales.py runs the reload.
+            fixes = [it.partition("-- app: whenever")[0] for it in fixes]
             wrong += last_item.failures(servers, fixes, lesson())
         for question, name, experiment, *more in EXPERIMENTS:
             if is_chosen(name):

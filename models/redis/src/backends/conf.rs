@@ -48,8 +48,8 @@ pub fn save_key(keys: &mut Keys<'_, '_>, it: &mut Option<SavePoints>) {
         read: read_save,
         write: |points: &SavePoints| Some(points.to_string()),
     };
-    let meaning = "when the server saves a snapshot (`save`); without this key, as the release in \
-                   `version` does, and never without a release";
+    let meaning = "when the server saves a snapshot (`save`); without this key, as a default \
+                   `redis-server` does if it has a `version` or the stock, and otherwise never";
     keys.key("save", meaning, Maybe(points), it);
 }
 

@@ -115,14 +115,14 @@ impl System for Independent {
         conf::misplaced(&it.redis)
     }
 
-    fn add(it: &RedisIndependent, _: Setup<'_>, world: &mut World) -> Option<Servers> {
+    fn add(it: &RedisIndependent, setup: Setup<'_>, world: &mut World) -> Option<Servers> {
         let settings = RedisSettings { replica_of: None, ..it.redis };
         let delay = it.restart_delay;
         let add = |name: String| {
             let installation = installation(&it.redis);
             if delay.is_zero() {
-                world
-                    .add_server(&name, move |boot| Server::installed(boot, settings, &installation))
+                let start = move |boot| Server::installed(boot, settings, &installation);
+                super::add_server(world, (&name, false), setup, start)
             } else {
                 world.add_server(&name, move |boot| {
                     Supervised::installed(boot, settings, delay, &installation)

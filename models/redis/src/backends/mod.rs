@@ -8,6 +8,8 @@ mod replication;
 mod sentinel;
 mod single;
 
+use std::rc::Rc;
+
 use fencepost_core::machine::{Boot, NodeId};
 use fencepost_product::{Behaviour, Servers, Setup};
 use fencepost_world::World;
@@ -15,7 +17,7 @@ use fencepost_world::World;
 use crate::model::client::Address;
 use crate::model::server::{RedisSettings, Server};
 use crate::model::{Installation, Release};
-use crate::stock::Witness;
+use crate::stock::{Filled, Witness};
 
 pub use self::cluster::{Cluster, RedisCluster};
 pub use self::independent::{Independent, RedisIndependent};
@@ -59,6 +61,10 @@ fn add_server(
     setup: Setup<'_>,
     start: impl Fn(Boot) -> Server + 'static,
 ) -> NodeId {
+    if let Some(is_filled) = setup.is_filled.cloned() {
+        let has_data = Rc::default();
+        return world.add_server(name, move |boot| Filled::new(start(boot), &is_filled, &has_data));
+    }
     let Some(stock) = setup.redis_stock.cloned() else { return world.add_server(name, start) };
     world.add_server(name, move |boot| Witness::new(&start, boot, stock.clone(), is_first_master))
 }

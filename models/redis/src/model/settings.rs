@@ -13,7 +13,8 @@ use crate::machine::NodeId;
 pub struct RedisSettings {
     /// The release that a backend installs. `None` is the model of Redis 7.0.15.
     pub version: Option<Release>,
-    /// When that release saves snapshots: `save`. `None` is its default, and no snapshots without a `version`.
+    /// When that release saves snapshots: `save`. `None` is its default, and no snapshots without a `version`
+    /// or a stock in Redis.
     pub save: Option<SavePoints>,
     /// How often `serverCron` runs in a second: `hz`, 1 to 500.
     pub hz: u32,

@@ -8,7 +8,7 @@ use bytes::Bytes;
 use fencepost_core::note::{Name, Note};
 use fencepost_core::process::Host;
 use fencepost_core::shop::{
-    Answered, Database, Fencing, RedisStock, ShopReply, ShopRequest, Statements,
+    Answered, Database, Fencing, RedisStock, Reload, ShopReply, ShopRequest, Statements,
 };
 
 use super::meaning;
@@ -54,6 +54,7 @@ pub struct StockSettings {
     /// How many replicas have to acknowledge a deduction, and within what time. Otherwise the buyer records no order.
     pub wait_replicas: u32,
     pub wait_timeout: Duration,
+    pub reload: Reload,
 }
 
 pub fn connect(host: &Host, address: &Address, settings: &StockSettings) -> Database {
@@ -79,6 +80,21 @@ struct Stock {
 }
 
 impl Stock {
+    fn client(&self) -> Client {
+        let new = || Client::new(self.host.clone(), self.address.clone(), self.settings.client);
+        self.idle.take().unwrap_or_else(new)
+    }
+
+    /// Sends a command of a reload. If it fails, the next customer tries again.
+    async fn call_once(&self, name: &'static str, arguments: &[Bytes]) -> Option<Reply> {
+        let start = [Bytes::from(name), self.settings.key.as_bytes().clone()];
+        let mut client = self.client();
+        client.close_broken().await;
+        let reply = client.call(start.iter().chain(arguments).cloned().collect()).await;
+        self.idle.set(Some(client));
+        reply.ok().filter(|it| !matches!(it, Reply::Error(_)))
+    }
+
     async fn ask_with(&self, client: &mut Client, request: ShopRequest) -> Option<ShopReply> {
         let mut reply = self.send(client, request).await;
         for _ in 0..self.settings.retries {
@@ -125,8 +141,7 @@ impl Stock {
 impl Statements for Stock {
     fn ask(&self, request: ShopRequest) -> Answered<'_, ShopReply> {
         Box::pin(async move {
-            let new = || Client::new(self.host.clone(), self.address.clone(), self.settings.client);
-            let mut client = self.idle.take().unwrap_or_else(new);
+            let mut client = self.client();
             let reply = self.ask_with(&mut client, request).await;
             self.idle.set(Some(client));
             reply
@@ -139,5 +154,14 @@ impl Statements for Stock {
 
     fn release_commits(&self) -> bool {
         false
+    }
+
+    fn has_key(&self) -> Answered<'_, bool> {
+        Box::pin(async { Some(self.call_once("EXISTS", &[]).await? == Reply::Int(1)) })
+    }
+
+    fn reload(&self, stock: u64) -> Answered<'_, ()> {
+        let arguments = [stock.to_string().into(), self.settings.reload.option_of_set().into()];
+        Box::pin(async move { self.call_once("SET", &arguments).await.map(drop) })
     }
 }

@@ -2,16 +2,19 @@
 //!
 //! ```text
 //! client   sends the buyers' commands and scripts
+//! filled   gives the same snapshots to a server in which a real program keeps its data
 //! witness  stands beside each server, and notes what happens to the key
 //! ```
 
 mod client;
+mod filled;
 mod witness;
 
 use fencepost_core::note::Name;
 use fencepost_core::shop::{ShopReply, ShopRequest};
 
 pub use self::client::{StockSettings, connect};
+pub(crate) use self::filled::Filled;
 pub(crate) use self::witness::Witness;
 use crate::model::client::Address;
 use crate::model::resp::Reply;

@@ -17,6 +17,12 @@ use super::{count, meaning};
 use crate::model::resp::Reply;
 use crate::model::server::Server;
 
+#[derive(Clone, Copy)]
+enum Asked {
+    OfOrder(ShopRequest),
+    Reload(u64),
+}
+
 pub struct Witness {
     server: Server,
     stock: RedisStock,
@@ -24,7 +30,7 @@ pub struct Witness {
     opens: bool,
     peers: VecMap<ConnectionId, NodeId>,
     /// The requests for the stock that have no reply yet.
-    open: VecMap<ConnectionId, (ShopRequest, Option<InputId>)>,
+    open: VecMap<ConnectionId, (Asked, Option<InputId>)>,
     /// The value before each value of the key. A reply can wait for the disk while the key changes again.
     before: BTreeMap<u64, u64>,
     last_set: Option<u64>,
@@ -43,7 +49,8 @@ impl Witness {
         let (peers, open, before, last_set, noted) = Default::default();
         let (has_restarted, has_new_disk) =
             (boot.incarnation > 0, boot.files.contains_key(LOST_AND_FOUND));
-        let server = start(boot);
+        let mut server = start(boot);
+        server.save_by_default();
         // The first stock was on disk long before the sale, although the model writes it only when the run begins.
         let has_it_on_disk = !has_new_disk && server.misses_its_file();
         let opens = is_first_master && (!has_restarted || has_it_on_disk);
@@ -53,7 +60,7 @@ impl Witness {
     fn hear(&mut self, input: Input<'_>, context: &mut Context<'_>) {
         match input {
             Input::Started if self.opens => {
-                let RedisStock { key, initial, is_filter } = &self.stock;
+                let RedisStock { key, initial, is_filter, .. } = &self.stock;
                 if !is_filter && !self.has_restarted {
                     context.note(Note::StockInitial { stock: *initial });
                 }
@@ -62,7 +69,10 @@ impl Witness {
             }
             Input::Accepted { connection, peer } => _ = self.peers.insert(connection, peer),
             Input::Message { connection, message } => {
-                if let Some(request) = self.stock.request(message) {
+                let reload = || self.stock.reloaded_by(message).map(Asked::Reload);
+                if let Some(request) =
+                    self.stock.request(message).map(Asked::OfOrder).or_else(reload)
+                {
                     self.open.insert(connection, (request, context.input));
                 }
             }
@@ -98,8 +108,18 @@ impl Witness {
         notes
     }
 
-    fn note_of(&self, on: ConnectionId, request: ShopRequest, reply: &Reply) -> Option<Note> {
+    fn note_of(&self, on: ConnectionId, asked: Asked, reply: &Reply) -> Option<Note> {
         let from = *self.peers.get(&on)?;
+        let request = match (asked, reply) {
+            (_, Reply::Error(error)) => {
+                return error.starts_with(b"OOM").then_some(Note::OutOfMemory { from });
+            }
+            (Asked::Reload(stock), Reply::Status(_)) => {
+                return Some(Note::StockReloaded { from, stock });
+            }
+            (Asked::Reload(_), _) => return None,
+            (Asked::OfOrder(request), _) => request,
+        };
         Some(match (request, meaning(request, reply)?, reply) {
             (ShopRequest::Read { token }, ShopReply::Stock { stock }, _) => {
                 Note::StockServed { to: from, stock, token }

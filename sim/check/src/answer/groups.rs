@@ -24,24 +24,25 @@ pub fn of(report: &CheckReport) -> Vec<GroupReport> {
     let calm = report.cases.iter().filter(|it| it.name == NO_FAULT.name);
     let worst_calm =
         calm.clone().max_by_key(|it| it.level).filter(|it| it.level > Level::NotJudged);
+    let noun = report.lock.noun();
     let fails_alone = if calm.clone().any(|it| it.level == Level::LosesData) {
-        Some("the lock loses data without any fault")
+        Some(format!("the {noun} loses data without any fault"))
     } else {
         let sells_nothing =
             calm.flat_map(|it| &it.kinds).any(|it| *it == ViolationKind::NoProgress);
-        sells_nothing.then_some("the shop sells nothing without any fault")
+        sells_nothing.then(|| "the shop sells nothing without any fault".to_owned())
     };
     let group = |group: Group| {
         let (level, cause) = match items(report, group).into_iter().next() {
             _ if fails_alone.is_some() && group != Group::Everyday => {
-                (Level::NotJudged, fails_alone.map(str::to_owned))
+                (Level::NotJudged, fails_alone.clone())
             }
             // A fault is not to blame for what happens without it.
             Some(worst)
                 if group != Group::Everyday
                     && worst_calm.is_some_and(|it| it.level == worst.level) =>
             {
-                (worst.level, Some("the lock fails in the same way without any fault".to_owned()))
+                (worst.level, Some(format!("the {noun} fails in the same way without any fault")))
             }
             Some(worst) if worst.level > Level::NotJudged => (worst.level, Some(worst.summary)),
             _ if report.failure.is_some() => (Level::NotJudged, report.failure.clone()),
@@ -76,6 +77,7 @@ pub fn items(report: &CheckReport, group: Group) -> Vec<Item> {
         )
     });
     let mut items: Vec<Item> = Vec::new();
+    let fails_alone = format!("the {} fails without any fault", report.lock.noun());
     for it in margins {
         items.extend(match (group, &it.everyday) {
             (Group::Everyday, Some((level, summary))) => Some(item(it.fault, *level, summary)),
@@ -89,11 +91,7 @@ pub fn items(report: &CheckReport, group: Group) -> Vec<Item> {
                 Some(item(
                     it.fault,
                     it.level,
-                    if it.summary.is_empty() {
-                        "the lock fails without any fault"
-                    } else {
-                        &it.summary
-                    },
+                    if it.summary.is_empty() { &fails_alone } else { &it.summary },
                 ))
             }
             _ => None,

@@ -164,6 +164,14 @@ pub struct LockReport {
     pub(crate) is_role: bool,
     #[serde(skip)]
     pub(crate) uses_servers: bool,
+    #[serde(skip)]
+    pub(crate) is_lock: bool,
+    /// Whether each order is one script in Redis.
+    #[serde(skip)]
+    pub(crate) is_script: bool,
+    /// Whether the data is in a database, although the lock's Redis could keep it.
+    #[serde(skip)]
+    pub(crate) is_beside_database: bool,
     /// Where the check assumes the data, if the lock's servers could keep it.
     #[serde(skip)]
     pub(crate) data: Option<&'static str>,
@@ -176,6 +184,13 @@ pub struct LockReport {
     /// The differences between the library and the recipe.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub differs: Vec<String>,
+}
+
+impl LockReport {
+    /// Returns what the sentences of an answer are about.
+    pub(crate) const fn noun(&self) -> &'static str {
+        if self.is_lock { "lock" } else { "shop" }
+    }
 }
 
 /// The conditions of the runs that count rates.

@@ -31,7 +31,9 @@ impl CheckReport {
         let within =
             if self.assumed != crate::Assumed::default() { " within your limits" } else { "" };
         let first = match self.level {
-            Level::Holds => format!("The lock holds{within}: no run shows a violation."),
+            Level::Holds => {
+                format!("The {} holds{within}: no run shows a violation.", self.lock.noun())
+            }
             Level::NotJudged => return format!("Not judged: {}.", self.why_not_judged()),
             Level::Overlaps => {
                 format!("No data is lost{within}, but {}.", self.causes(Level::Overlaps))
@@ -68,7 +70,7 @@ impl CheckReport {
     /// Returns a clause such as `a process pause of 20 s or a crashed server loses data`.
     fn causes(&self, level: Level) -> String {
         clause(self.sentences(level))
-            .unwrap_or_else(|| "some random faults break the lock".to_owned())
+            .unwrap_or_else(|| format!("some random faults break the {}", self.lock.noun()))
     }
 
     /// Returns the cause of the first group that has the lock's level.
@@ -95,7 +97,8 @@ impl CheckReport {
             name => name.replace('-', " "),
         };
         Some(format!(
-            "A {fault} breaks the lock from {}{}, and your limit is {}.",
+            "A {fault} breaks the {} from {}{}, and your limit is {}.",
+            self.lock.noun(),
             about(breaks),
             if is_timeout { " (the store's time-out)" } else { "" },
             about(assumed)

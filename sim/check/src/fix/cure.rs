@@ -29,6 +29,8 @@ pub struct Cure {
     pub protects: bool,
     /// Whether it removes a mistake in the use of the lock.
     pub repairs: bool,
+    /// Whether it is enough without a change that protects the data, if it holds within the user's limits.
+    pub is_small: bool,
     pub settings: Vec<String>,
     pub catch: String,
     pub code: String,
@@ -94,9 +96,15 @@ fn applies_to(entry: &CureEntry, question: &Question) -> bool {
     {
         return false;
     }
+    let repeats_requests = scenario.shop.buyer.retries > 0;
     let has = |need| match need {
         Need::Tokens => scenario.lock_gives_tokens(),
         Need::StockInRedis => is_only_in_redis,
+        Need::LockedStockInRedis => is_only_in_redis && scenario.lock.is_lock(),
+        Need::Filter => scenario.redis_stock().is_some_and(|it| it.is_filter),
+        Need::Retries => repeats_requests,
+        // A `SET` has no room for an id.
+        Need::RetriesInRedis => repeats_requests && scenario.is_script_in_redis(),
         Need::Processes => scenario.backend.as_ref().and_then(|it| it.processes()) > Some(1),
         Need::Job => scenario.shop.lock_use.job.is_some(),
         Need::Replicas => scenario.backend.as_ref().is_some_and(|it| it.replicas() > 0),
@@ -155,6 +163,7 @@ pub fn cures(question: &Question, assumed: &Assumed) -> Vec<Cure> {
             is_own: entry.is_own,
             protects: entry.protects && !lacks_token,
             repairs: entry.repairs,
+            is_small: entry.is_small,
             settings,
             catch: entry.catch.clone(),
             code,

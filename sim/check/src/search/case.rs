@@ -154,8 +154,8 @@ impl Case {
             (self.level, self.kinds, self.run) =
                 (shown.level(), shown.kinds.clone(), Some(Box::new(scenario)));
         }
-        let is_open =
-            found.stays_blocked.then(|| "no client got the lock after the fault".to_owned());
+        let lacks = if subject.facts().is_lock { "got the lock" } else { "placed an order" };
+        let is_open = found.stays_blocked.then(|| format!("no client {lacks} after the fault"));
         self.not_judged(found.tally.failure.clone().or(is_open))
     }
 
@@ -167,6 +167,16 @@ impl Case {
         let product = product.and_then(|it| it.split(' ').next()).unwrap_or("the server");
         let size = about(millis(shown.size));
         let Row { name, in_words, .. } = shown.row;
+        if let Some(sentence) =
+            self.short_cause.as_deref().and_then(crate::answer::cause::of_restart)
+        {
+            return sentence;
+        }
+        // Without a lease, the outage has any length.
+        let in_words = match scenario.lock.lease() {
+            None => in_words.strip_suffix(" that outlasts the lease").unwrap_or(in_words),
+            Some(_) => in_words,
+        };
         match self.condition {
             _ if name == NO_FAULT.name => {
                 format!("without any fault, {}", self.short_cause.as_deref().unwrap_or(effect))

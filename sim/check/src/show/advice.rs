@@ -3,7 +3,6 @@
 use std::fmt;
 
 use anstyle::Style;
-use fencepost_scenario::scenario::Recipe;
 use fencepost_timeline::paint::{PAGE_WIDTH, printable};
 use fencepost_world::judge::Level;
 use unicode_width::UnicodeWidthStr as _;
@@ -66,12 +65,14 @@ pub fn fixes(report: &CheckReport) -> impl Iterator<Item = (String, &Fix)> {
 /// Says what the changes achieve. `None` if the lock needs no change, or the check has not looked for one.
 fn result(report: &CheckReport) -> Option<String> {
     let Some(it) = &report.recommendation else {
+        let noun = report.lock.noun();
         return (report.is_advised && !is_protected(report)).then(|| {
-            "The check has found no change that gives this lock a better level.".to_owned()
+            format!("The check has found no change that gives this {noun} a better level.")
         });
     };
+    let noun = it.after.lock.noun();
     let result = match it.level {
-        Level::Holds => "With this fix, the lock holds.".to_owned(),
+        Level::Holds => format!("With this fix, the {noun} holds."),
         Level::Overlaps if report.level == Level::Overlaps => {
             "With this fix, only a fault lets two clients act at once.".to_owned()
         }
@@ -82,7 +83,7 @@ fn result(report: &CheckReport) -> Option<String> {
             format!("With this fix, {data}{}", it.after.protection.in_words())
         }
         level => format!(
-            "This fix repairs only a part. The lock {}{}.",
+            "This fix repairs only a part. The {noun} {}{}.",
             in_words(level),
             it.after.worst_cause().map(|it| format!(": {it}")).unwrap_or_default()
         ),
@@ -104,7 +105,7 @@ pub fn side_remarks(report: &CheckReport) -> Vec<String> {
         );
         all.extend(it.second_choice.iter().map(|it| format!("Second choice: {it}.")));
     }
-    let is_new = report.lock.recipe != Recipe::ConditionalUpdate.as_str();
+    let is_new = report.lock.is_lock;
     all.extend(
         (is_new && result(report).is_some() && !report.margins.is_empty())
             .then(|| NO_LOCK.to_owned()),
@@ -141,7 +142,12 @@ fn next(report: &CheckReport, command: &str) -> String {
     let passing = passing(report).map(|more| wrapped(label, &format!("{command}{more}")));
     let (label, command) = match report.worst_run() {
         _ if report.passes() => (
-            "This answer assumes that you use the lock correctly. Test your own code next:",
+            match report.lock.is_lock {
+                true => {
+                    "This answer assumes that you use the lock correctly. Test your own code next:"
+                }
+                false => "Test your own code next:",
+            },
             "fencepost try --assume everyday -- YOUR-PROGRAM".to_owned(),
         ),
         Some(name) if is_protected(report) => {

@@ -21,7 +21,8 @@ const TICKS: u64 = 4;
 
 /// Returns a check as an HTML page.
 pub fn page(report: &CheckReport) -> String {
-    let body = html! { h1 { "Is this lock safe?" } (page_body(report, &|_, _| None)) };
+    let body =
+        html! { h1 { "Is this " (report.lock.noun()) " safe?" } (page_body(report, &|_, _| None)) };
     let name = format!("fencepost: is {} safe?", report.lock.name);
     web::page(&name, PAGE_STYLE, &body, &Markup::default())
 }
@@ -120,7 +121,7 @@ fn bars(report: &CheckReport, margins: &[(String, &Margin)]) -> Markup {
             span {}
             div class="axis" { span { "0" } @for tick in 1..=TICKS { span { (about(most / TICKS * tick)) } } }
             figcaption class="dim" {
-                "The axis has the size of the fault. Green: the lock holds. Yellow: two holders. Red: lost data. "
+                "The axis has the size of the fault. Green: it holds. Yellow: two holders. Red: lost data. "
                 "Grey: not tried. The solid line is the lease, and the dashed line is your limit."
             }
         }

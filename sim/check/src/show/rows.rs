@@ -33,16 +33,18 @@ const CURE_COLUMNS: [&str; 6] =
 pub fn headline(report: &CheckReport) -> String {
     let is_limited = report.assumed != Assumed::default() && report.level != Level::NotJudged;
     let within = if is_limited { " within your limits" } else { "" };
-    format!("{} {}{within}.", subject(report), in_words(report.level))
+    let data = if report.lock.is_beside_database { ", with the data in a database" } else { "" };
+    format!("{} {}{within}{data}.", subject(report), in_words(report.level))
 }
 
 /// Names the lock with its library and its servers.
 fn subject(report: &CheckReport) -> String {
     let lock = &report.lock;
     let library = match (&lock.library, &lock.version, &lock.class) {
+        _ if lock.is_script => "A script".to_owned(),
         (Some(library), ..) if library == "fencepost" => format!("The recipe {}", lock.recipe),
         (Some(library), Some(version), Some(class)) => format!("{library} {version} ({class})"),
-        _ => format!("The lock of \"{}\"", lock.name),
+        _ => format!("The {} of \"{}\"", lock.noun(), lock.name),
     };
     if !lock.uses_servers {
         return library;
@@ -56,11 +58,12 @@ fn subject(report: &CheckReport) -> String {
 pub fn assumptions(report: &CheckReport) -> String {
     let lock = &report.lock;
     let lease = match granted_lease(lock, spaced) {
-        None => "The lock never expires.".to_owned(),
+        _ if !lock.is_lock => String::new(),
+        None => "The lock never expires. ".to_owned(),
         Some(lease) if lock.is_renewed => {
-            format!("The lease is {lease}, and the holder renews it.")
+            format!("The lease is {lease}, and the holder renews it. ")
         }
-        Some(lease) => format!("The lease is {lease}, and nothing renews it."),
+        Some(lease) => format!("The lease is {lease}, and nothing renews it. "),
     };
     let mut holds: Vec<u64> =
         report.margins.iter().map(|it| it.hold_ms).chain([lock.hold_ms]).collect();
@@ -70,11 +73,13 @@ pub fn assumptions(report: &CheckReport) -> String {
     let holds = holds.into_iter().map(about).collect::<Vec<_>>().join(" or ");
     let work = if lock.is_role {
         format!("a leader keeps its role, and works for {holds} on each order")
+    } else if !lock.is_lock {
+        format!("your work on an order takes {holds}")
     } else {
         format!("your work under the lock takes {holds}")
     };
     let data = lock.data.map(|it| format!(" It assumes that you write your data {it}."));
-    format!("{lease} The check assumes that {work}.{each}{}", data.unwrap_or_default())
+    format!("{lease}The check assumes that {work}.{each}{}", data.unwrap_or_default())
 }
 
 /// Says how far the model was compared with the real library. `None` if the lock is no library.

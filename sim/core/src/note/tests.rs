@@ -68,11 +68,13 @@ fn every_variant() -> Vec<Note> {
         PostgreSql { event: EVENT, peer: NodeId(0), detail: String::new() },
         StockHeld { stock: None, is_master: false },
         TurnedAway { from: NodeId(0), order: 0 },
+        StockReloaded { from: NodeId(0), stock: 0 },
+        OutOfMemory { from: NodeId(0) },
     }
 }
 
 /// `NOTE_KINDS` has a released length, so no trigger can wait for these.
-const UNLISTED: [&str; 2] = ["stock-held", "turned-away"];
+const UNLISTED: [&str; 4] = ["stock-held", "turned-away", "stock-reloaded", "out-of-memory"];
 
 #[test]
 fn each_variant_has_a_listed_kind_of_its_own_or_that_of_its_event() {

@@ -6,6 +6,7 @@
 //! the new orders differ from all old ones.
 
 pub(super) mod order;
+mod redis_stock;
 pub(super) mod section;
 pub mod two_locks;
 

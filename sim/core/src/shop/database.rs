@@ -22,6 +22,16 @@ pub trait Statements {
 
     /// Whether the release of the lock is the commit of the writes under it.
     fn release_commits(&self) -> bool;
+
+    /// Whether the key of the stock exists. Only Redis has one.
+    fn has_key(&self) -> Answered<'_, bool> {
+        Box::pin(std::future::ready(None))
+    }
+
+    /// Sets that key for a [`Reload`](super::Reload).
+    fn reload(&self, _stock: u64) -> Answered<'_, ()> {
+        Box::pin(std::future::ready(None))
+    }
 }
 
 impl ShopRequest {

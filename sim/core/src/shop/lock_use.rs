@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use super::Reload;
 use super::schedule::Schedule;
 use crate::named::named;
 
@@ -34,6 +35,8 @@ pub struct LockUse {
     /// How many replicas have to acknowledge a deduction in Redis (`WAIT`). A lock whose settings have
     /// `wait_replicas` uses that number instead.
     pub wait_replicas: u32,
+    /// When a buyer refills a stock in Redis from the store.
+    pub reload: Reload,
 }
 
 /// Where a holder gets its fencing token.

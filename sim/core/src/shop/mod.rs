@@ -34,7 +34,7 @@ pub mod store;
 pub use self::database::{Answered, Database, Statements};
 pub use self::lock_use::{Commit, Conversion, LockUse, SecondLock, TokenFrom, WithoutLock};
 pub use self::protocol::{Fencing, Orders, ShopReply, ShopRequest};
-pub use self::redis_stock::{RedisStock, StockPlace};
+pub use self::redis_stock::{RedisStock, Reload, StockPlace};
 pub use self::schedule::{Schedule, Scheduler};
 
 /// The messages of the shop's servers. An answer of any server is a `reply`.

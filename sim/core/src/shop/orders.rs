@@ -17,13 +17,20 @@ use crate::note::Note;
 /// The server of the orders. Its ids are on disk and survive a restart.
 pub struct OrderStore {
     ids: Rc<RefCell<OrderIds>>,
+    opening_stock: Option<u64>,
     peers: Peers,
 }
 
 impl OrderStore {
     /// Creates a server that keeps these ids.
     pub fn new(ids: Rc<RefCell<OrderIds>>) -> Self {
-        Self { ids, peers: Peers::default() }
+        Self { ids, opening_stock: None, peers: Peers::default() }
+    }
+
+    /// Sets the opening stock of a shop that keeps its stock in Redis. A read then gets that number minus the orders.
+    #[must_use]
+    pub fn with_opening_stock(self, opening_stock: Option<u64>) -> Self {
+        Self { opening_stock, ..self }
     }
 
     /// Handles one request, and returns the answer and a note about it. Returns `None` for a
@@ -54,6 +61,10 @@ impl Machine for OrderStore {
                 return context.send(asked.connection, OrderCount { orders }.into());
             }
         };
+        if let (ShopRequest::Read { .. }, Some(opening)) = (request, self.opening_stock) {
+            let stock = opening.saturating_sub(self.ids.borrow().count());
+            return context.send(asked.connection, Message::ShopReply(ShopReply::Stock { stock }));
+        }
         match self.serve(asked.from, request) {
             Some((reply, note)) => {
                 context.note(note);

@@ -7,11 +7,13 @@
 //! | read with a token | a script with the keys `stock` and `stock:fence`, and the token |
 //! | write with a token | the same, with the new stock after the token |
 //! | take | a script with the keys `stock` and `stock:orders`, and the number of the order |
+//! | reload | `SET stock 4 KEEPTTL`, or `EXISTS stock` and `SET stock 4 NX` |
 
 use bytes::Bytes;
 
 use super::protocol::ShopRequest;
 use crate::message::Message;
+use crate::named::named;
 use crate::note::Name;
 
 /// Where a shop keeps its stock.
@@ -45,6 +47,35 @@ impl StockPlace {
     }
 }
 
+/// When a buyer refills a stock in Redis. It reads what the store has left, and then sets the key.
+///
+/// The store knows nothing of the orders that are under way. So a reload can offer their items again, and only
+/// [`StockPlace::RedisAndStore`] makes it safe.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Reload {
+    /// A missing key means sold out.
+    #[default]
+    Never,
+    /// When Redis does not have the key. The buyer sets it with `NX`.
+    WhenMissing,
+    /// When Redis does not have the key, or has no item left.
+    WhenSoldOut,
+}
+
+named!(Reload: "never" => Never, "when-missing" => WhenMissing, "when-sold-out" => WhenSoldOut);
+
+impl Reload {
+    /// Returns the option of the `SET` that refills the key.
+    #[doc(hidden)]
+    pub const fn option_of_set(self) -> &'static str {
+        match self {
+            Self::WhenMissing => "NX",
+            Self::Never | Self::WhenSoldOut => "KEEPTTL",
+        }
+    }
+}
+
 /// The stock of a run that keeps it in Redis.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RedisStock {
@@ -53,6 +84,7 @@ pub struct RedisStock {
     pub initial: u64,
     /// Whether the store has a stock too, and decides each sale.
     pub is_filter: bool,
+    pub reload: Reload,
 }
 
 impl RedisStock {
@@ -61,10 +93,18 @@ impl RedisStock {
     /// The order of a `SET`, which names none.
     pub const NO_ORDER: u64 = 0;
 
+    /// Returns the stock that a buyer sets with this message, if it is a reload.
+    pub fn reloaded_by(&self, message: &Message) -> Option<u64> {
+        let Message::Redis(words) = message else { return None };
+        let [name, key, stock, option] = &words[..] else { return None };
+        let is_reload =
+            name == "SET" && key == self.key.as_bytes() && option == self.reload.option_of_set();
+        number(stock).filter(|_| is_reload)
+    }
+
     /// Returns what a buyer asks of the stock with this message.
     pub fn request(&self, message: &Message) -> Option<ShopRequest> {
         let Message::Redis(words) = message else { return None };
-        let number = |word: &Bytes| std::str::from_utf8(word).ok()?.parse::<u64>().ok();
         let (key, order) = (self.key.as_bytes(), Self::NO_ORDER);
         Some(match &words[..] {
             [name, own] if name == "GET" && own == key => ShopRequest::Read { token: None },
@@ -84,4 +124,8 @@ impl RedisStock {
             _ => return None,
         })
     }
+}
+
+fn number(word: &Bytes) -> Option<u64> {
+    std::str::from_utf8(word).ok()?.parse().ok()
 }

@@ -95,6 +95,8 @@ pub struct CureEntry {
     pub protects: bool,
     #[serde(default)]
     pub repairs: bool,
+    #[serde(default)]
+    pub is_small: bool,
     pub settings: Vec<String>,
     pub recipes: Option<Vec<String>>,
     pub locks: Option<Vec<String>>,
@@ -117,6 +119,14 @@ pub enum Need {
     Lock,
     /// Redis has the only stock.
     StockInRedis,
+    /// The same, under a lock.
+    LockedStockInRedis,
+    /// Redis filters the buyers for a store that decides each sale.
+    Filter,
+    /// The buyers repeat a request that got no reply.
+    Retries,
+    /// The same, with a stock in Redis.
+    RetriesInRedis,
     /// The buyers are in several processes, each with a lock of its own.
     Processes,
 }

@@ -118,13 +118,15 @@ mod tests {
 
     use super::*;
 
-    /// The judge looks for long waits and lost locks only on request, and no series asks.
+    /// The judge looks for long waits, lost locks and unsold items only on request, and no series asks.
     #[test]
     fn each_kind_that_is_worse_than_an_overlap_counts_as_harm() {
-        for kind in ViolationKind::BUILT_IN
-            .iter()
-            .filter(|it| !matches!(it, ViolationKind::LongWait | ViolationKind::LostLock))
-        {
+        for kind in ViolationKind::BUILT_IN.iter().filter(|it| {
+            !matches!(
+                it,
+                ViolationKind::LongWait | ViolationKind::LostLock | ViolationKind::Undersell
+            )
+        }) {
             assert_eq!(HARM.contains(kind), Level::of([*kind]) > Level::Overlaps, "{kind}");
         }
     }

@@ -200,12 +200,12 @@ fn verdict<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt::
     if let Some(why) = report.untested() {
         return untested(why, painter, report);
     }
-    let mut found = match words::kinds(report.violations_by_kind.keys()) {
-        none if none.is_empty() && report.evidence.is_some_and(|it| it.seeds_with_missing > 0) => {
-            fencepost_timeline::evidence::MISSING.to_owned()
-        }
-        none if none.is_empty() => "nothing was wrong".to_owned(),
-        kinds => report.with_news(&format!("found: {kinds}")),
+    let missing = report.evidence.and_then(|it| it.missing_items());
+    let mut found = match (words::kinds(report.violations_by_kind.keys()), missing) {
+        (none, Some(items)) if none.is_empty() => format!("nothing was oversold, but {items}"),
+        (none, None) if none.is_empty() => "nothing was wrong".to_owned(),
+        (kinds, Some(items)) => format!("{items}; found: {kinds}"),
+        (kinds, None) => report.with_news(&format!("found: {kinds}")),
     };
     if report.failed_seeds > 0 {
         write!(found, ", and {} failed", count(report.failed_seeds, "seed", "seeds"))?;

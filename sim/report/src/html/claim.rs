@@ -11,6 +11,7 @@ pub fn claim(outcome: &Outcome) -> String {
     let verdict = &outcome.verdict;
     let kinds = verdict.kinds();
     let mut said: Vec<String> = kinds.iter().map(|kind| of_kind(*kind, verdict)).collect();
+    said.extend(fencepost_timeline::evidence::missing_items(&verdict.books));
     if said.is_empty() {
         said.push(
             if refuses_all(verdict) { "nothing sold" } else { "nothing went wrong" }.to_owned(),

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use fencepost_scenario::scenario::{Outcome, Scenario};
-use fencepost_timeline::evidence::{level_of, untested_by};
+use fencepost_timeline::evidence::{Untested, lacks_pieces, level_of, missing_items, untested_by};
 use fencepost_timeline::words;
 pub use fencepost_timeline::words::{capitalised, clause, list, spaced};
 use fencepost_world::judge::{Level, Verdict, ViolationKind};
@@ -33,7 +33,7 @@ pub fn headline(scenario: &Scenario, outcome: &Outcome) -> String {
         return if effects.is_empty() { unsold } else { format!("{events} {unsold}") };
     }
     if let Some(untested) = untested_by(scenario, outcome) {
-        return format!("Nothing goes wrong, but {}.", untested.in_words());
+        return capitalised(&with_doubt(verdict, untested));
     }
     match (level_of(scenario, outcome), refused) {
         (Level::Overlaps, 0) => format!("{events} This run loses no data."),
@@ -55,13 +55,21 @@ pub fn short_headline(scenario: &Scenario, outcome: &Outcome) -> String {
             format!("{}.", effect(kind, verdict))
         }
         _ if refuses_all(verdict) => format!("nothing is sold, and the store refuses {requests}."),
-        (_, Some(untested)) => format!("nothing goes wrong, but {}.", untested.in_words()),
+        (_, Some(untested)) => with_doubt(verdict, untested),
+        (None, None) if lacks_pieces(&verdict.books) => format!("{}.", list(&effects(verdict))),
         _ if verdict.books.fenced_off > 0 => {
             format!("nothing is sold twice, and the store refuses {requests}.")
         }
         (Some(kind), None) => format!("{}, but no data are lost.", effect(kind, verdict)),
         (None, None) => "nothing goes wrong.".to_owned(),
     })
+}
+
+/// Returns the sentence about a run that could not have shown a violation.
+fn with_doubt(verdict: &Verdict, untested: Untested) -> String {
+    let found = missing_items(&verdict.books)
+        .map_or_else(|| "nothing goes wrong, but".to_owned(), |it| format!("{it}, and"));
+    format!("{found} {}.", untested.in_words())
 }
 
 /// Returns a clause for each kind of violation, except those that follow from another one.
@@ -71,10 +79,13 @@ pub fn effects(verdict: &Verdict) -> Vec<String> {
     let follows = |kind: &ViolationKind| match kind {
         ViolationKind::StaleWrite => has(&ViolationKind::Oversell),
         ViolationKind::TokenRegression => has(&ViolationKind::TwoHolders),
+        ViolationKind::Undersell => has(&ViolationKind::NoProgress),
         _ => false,
     };
     let named = kinds.iter().filter(|kind| !follows(kind));
-    named.map(|kind| effect(*kind, verdict)).collect()
+    let missing = missing_items(&verdict.books)
+        .filter(|_| !has(&ViolationKind::Undersell) && !has(&ViolationKind::NoProgress));
+    named.map(|kind| effect(*kind, verdict)).chain(missing).collect()
 }
 
 /// Describes a violation with the numbers of the run.
@@ -97,7 +108,16 @@ pub fn effect(kind: ViolationKind, verdict: &Verdict) -> String {
             let sold = words::count(books.sold, "item", "items");
             format!("the shop sells {sold} but has only {}", books.initial)
         }
+        ViolationKind::NoProgress if lacks_pieces(books) => {
+            format!(
+                "the shop stops selling with {} unsold",
+                words::count(books.missing(), "item", "items")
+            )
+        }
         ViolationKind::NoProgress if books.sold > 0 => "the shop stops selling".to_owned(),
+        ViolationKind::Undersell => {
+            missing_items(books).unwrap_or_else(|| kind.sentence(|row| row.clause))
+        }
         _ => kind.sentence(|row| row.clause),
     }
 }

@@ -360,6 +360,12 @@ impl Backend {
         self.add_as(Setup::default(), world)
     }
 
+    /// Adds servers that a user's command fills with data. See [`Setup::is_filled`].
+    #[doc(hidden)]
+    pub fn add_to_fill(&self, world: &mut World, is_filled: &std::rc::Rc<std::cell::Cell<bool>>) {
+        self.add_as(Setup { is_filled: Some(is_filled), ..Setup::default() }, world);
+    }
+
     pub(crate) fn add_as(&self, setup: Setup<'_>, world: &mut World) -> Option<Servers> {
         each!(self, S, it => S::add(it, setup, world))
     }

@@ -435,6 +435,7 @@ impl Scenario {
         world.set_redis_stock(redis_stock.clone());
         let setup = Setup {
             redis_stock: redis_stock.as_ref(),
+            is_filled: None,
             stock: self
                 .has_stock_in_database()
                 .then_some((self.shop.stock, self.shop.buyer.orders)),
@@ -449,9 +450,12 @@ impl Scenario {
         let has_version = self.store_has_version();
         world.set_store_has_version(has_version);
         let ids = OrderIds::new(self.shop.order_id);
+        let opening_stock = self.redis_stock().filter(|it| !it.is_filter).map(|it| it.initial);
         let add_orders = |world: &mut World, name| {
             let ids = Rc::new(RefCell::new(ids.clone()));
-            world.add_server(name, move |_| OrderStore::new(ids.clone()))
+            world.add_server(name, move |_| {
+                OrderStore::new(ids.clone()).with_opening_stock(opening_stock)
+            })
         };
         let stock_in = self.shop.stock_in;
         if stock_in == StockPlace::Redis {

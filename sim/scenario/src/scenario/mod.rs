@@ -38,7 +38,7 @@ use fencepost_product::{Operator, Topology};
 use fencepost_redis::load::LoadSettings;
 use fencepost_redis::locks::redis::RedisLockSettings;
 
-pub use fencepost_core::shop::{Fencing, StockPlace, TokenFrom};
+pub use fencepost_core::shop::{Fencing, Reload, StockPlace, TokenFrom};
 pub use fencepost_faults::{FaultKind, FaultLimits, FaultTargets, RandomFaults};
 
 pub use self::build::Failure;
@@ -101,6 +101,8 @@ pub struct Scenario {
     pub max_wait: Option<Duration>,
     /// Whether the judge looks for [`LostLock`](ViolationKind::LostLock). It does so too if `expect` or a task has that kind.
     pub judges_lost_lock: bool,
+    /// The same for [`Undersell`](ViolationKind::Undersell).
+    pub judges_undersell: bool,
     /// The user's own laws, written in code, that every run must keep. Scenario files cannot
     /// contain them.
     pub invariants: Vec<Invariant>,
@@ -192,6 +194,7 @@ impl Default for Scenario {
             stuck_after: None,
             max_wait: None,
             judges_lost_lock: false,
+            judges_undersell: false,
             invariants: Vec::new(),
             expect: None,
             tasks: Vec::new(),
@@ -343,9 +346,10 @@ impl Scenario {
         settings.invariants = self.invariants.clone();
         settings.judges_tokens = self.judges_tokens();
         let of_tasks = self.tasks.iter().flat_map(|it| it.shows.iter().chain(&it.avoids));
-        let mut named = self.expect.iter().flatten().chain(of_tasks);
-        settings.judges_lost_lock =
-            self.judges_lost_lock || named.any(|it| *it == ViolationKind::LostLock);
+        let named = self.expect.iter().flatten().chain(of_tasks);
+        let names = |kind| named.clone().any(|it| *it == kind);
+        settings.judges_lost_lock = self.judges_lost_lock || names(ViolationKind::LostLock);
+        settings.judges_undersell = self.judges_undersell || names(ViolationKind::Undersell);
         settings
     }
 
@@ -361,6 +365,7 @@ impl Scenario {
     #[doc(hidden)]
     pub fn judged_for(mut self, kind: Option<ViolationKind>) -> Self {
         self.judges_lost_lock |= kind == Some(ViolationKind::LostLock);
+        self.judges_undersell |= kind == Some(ViolationKind::Undersell);
         if kind == Some(ViolationKind::TokenRegression) && !self.judges_tokens() {
             self.expect.get_or_insert_default().extend(kind);
         }

@@ -11,12 +11,14 @@ use fencepost_redis::model::client::{ClientSettings, Discovery};
 use fencepost_redis::recipes::set_nx::ON_ONE_KEY;
 use fencepost_redis::stock::{self, StockSettings};
 
-use super::{Backend, Recipe, Scenario, StockPlace, TokenFrom};
+use super::{Backend, Recipe, Reload, Scenario, StockPlace, TokenFrom};
 
 pub(super) const NEEDS_ONE_MASTER: &str = "it needs the backend `redis`, `redis-sentinel` or `redis-cluster`, and a lock on that Redis or none";
 
 pub(super) const NO_SINGLE_COPY: &str =
     "none of several independent servers has the one copy of it";
+
+const NO_STOCK: &str = "has no effect unless the stock is in Redis (`stock_in`)";
 
 /// Where a user whose scenario is refused finds the same loss.
 pub(super) const SAME_LOSS: &str = "`fencepost run stock-in-redis-failover` shows how Redis loses a deduction, which no lock prevents";
@@ -62,6 +64,37 @@ impl Scenario {
         self.but(|s| s.shop.stock_in = place)
     }
 
+    /// Returns the scenario with buyers that refill a stock in Redis from the store.
+    ///
+    /// ```
+    /// # use fencepost_scenario as fencepost;
+    /// use fencepost::scenario::{Recipe, Reload, Scenario, StockPlace};
+    ///
+    /// let script = Scenario::default().but(|s| s.lock = Recipe::ConditionalUpdate);
+    /// let fixed = script.with_stock_in(StockPlace::RedisAndStore).with_reload(Reload::WhenSoldOut);
+    /// assert_eq!(fixed.run(0)?.verdict.books.sold, fixed.shop.stock);
+    /// # Ok::<(), fencepost::scenario::Failure>(())
+    /// ```
+    #[must_use]
+    pub fn with_reload(self, reload: Reload) -> Self {
+        self.but(|s| s.shop.lock_use.reload = reload)
+    }
+
+    /// Returns the scenario with the whole fix for a stock in Redis: the store decides each sale, and buyers reload the key.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_deciding_store(self) -> Self {
+        // The orders stay in the one store.
+        let it = self.but(|s| s.shop.buyer.orders = Orders::default());
+        it.with_stock_in(StockPlace::RedisAndStore).with_reload(Reload::WhenSoldOut)
+    }
+
+    /// Whether each order is one script in Redis, without a lock.
+    #[doc(hidden)]
+    pub fn is_script_in_redis(&self) -> bool {
+        self.lock == Recipe::ConditionalUpdate && self.shop.stock_in.is_in_redis()
+    }
+
     /// Returns the stock, if Redis has it.
     #[doc(hidden)]
     pub fn redis_stock(&self) -> Option<RedisStock> {
@@ -73,6 +106,7 @@ impl Scenario {
             ),
             initial: self.shop.stock,
             is_filter: place == StockPlace::RedisAndStore,
+            reload: self.shop.lock_use.reload,
         })
     }
 
@@ -157,6 +191,7 @@ impl Scenario {
             retries: self.shop.buyer.retries,
             wait_replicas: it.wait_replicas,
             wait_timeout: it.wait_timeout,
+            reload: self.shop.lock_use.reload,
         })
     }
 
@@ -166,12 +201,19 @@ impl Scenario {
         Some(Rc::new(move |host| stock::connect(host, &address, &settings)))
     }
 
+    pub(super) fn misplaced_without_redis_stock(&self) -> Vec<Warning> {
+        let reloads = self.shop.lock_use.reload != Reload::Never;
+        let keys = [("reload", reloads), ("undersell", self.judges_undersell)];
+        let misplaced = keys.into_iter().filter(|it| it.1 && !self.shop.stock_in.is_in_redis());
+        misplaced.map(|it| Warning::new(it.0, NO_STOCK)).collect()
+    }
+
     pub(super) fn misplaced_wait(&self) -> Option<Warning> {
         let (wanted, backend) = (self.shop.lock_use.wait_replicas, self.backend.as_ref());
         let replicas = u32::from(backend.map_or(0, Backend::replicas));
         let why = match self.redis_stock() {
             _ if wanted == 0 => return None,
-            None => "has no effect unless the stock is in Redis (`stock_in`)".to_owned(),
+            None => NO_STOCK.to_owned(),
             Some(_) if self.lock.has_wait_replicas() => "the lock's own setting counts".to_owned(),
             Some(_) if wanted > replicas => {
                 format!("the number of replicas is only {replicas}, so no buyer places an order")

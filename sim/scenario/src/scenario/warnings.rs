@@ -91,6 +91,7 @@ impl Scenario {
         }
         misplaced.extend(self.misplaced_token());
         misplaced.extend(self.misplaced_wait());
+        misplaced.extend(self.misplaced_without_redis_stock());
         misplaced.extend(self.unused_servers());
         misplaced.extend(self.misplaced_empty_disk());
         misplaced.extend(self.misplaced_lock_use());

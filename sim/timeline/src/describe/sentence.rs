@@ -205,6 +205,14 @@ fn say_note(state: &State<'_>, id: RecordId, record: &Record, note: &Note) -> Op
             let text = format!("{name} refuses an order of {}: no item is left", state.name(*from));
             (Notable, None, text)
         }
+        Note::StockReloaded { from, stock } => {
+            let text =
+                format!("{} reloads the key: {name} has a stock of {stock}", state.name(*from));
+            (Ordinary, None, text)
+        }
+        Note::OutOfMemory { from } => {
+            (Ordinary, None, format!("{name} is out of memory, and refuses {}", state.name(*from)))
+        }
         Note::RequestResent { request, .. } => {
             (Notable, None, format!("{name} has no answer to its {request}, and sends it again"))
         }

@@ -251,7 +251,8 @@ impl<'a> State<'a> {
                 self.stock = Some(*after);
                 self.sold += 1;
             }
-            Note::StockWritten { .. } if is_only_filter => {}
+            Note::StockWritten { .. } | Note::StockReloaded { .. } if is_only_filter => {}
+            Note::StockReloaded { stock, .. } => self.stock = Some(*stock),
             Note::StockWritten { after, .. } => self.stock = Some(*after),
             Note::OrderRecorded { .. } => self.sold += 1,
             _ => {

@@ -7,7 +7,7 @@
 //! rows         folds them between the steps     why      the cause in a few sentences
 //! names        short names for random values    chain    from a violation back to its faults
 //! earlier      holders from before the story    lease    the part of that chain behind a lost grant
-//! redis_stock  a write that Redis has lost      blame    the faults that have held a client up
+//! redis_stock  what Redis does to a stock       blame    the faults that have held a client up
 //! page         writes it all                    reruns   the same seed with a token, and with fewer faults
 //! told         the steps for a diagram          defence  the same seed with a defence that works
 //! ```

@@ -1,12 +1,13 @@
-//! Explains an oversale of a stock in Redis: the write that got lost, why no token helps, and what the fix does.
+//! Explains what happens to a stock in Redis: the write that got lost, the reload that came too early, the event that
+//! stopped the sale, why no token helps, and what the fix does.
 
 use fencepost_core::note::Note;
 
 use super::Run;
 use super::chain::Chain;
 use super::reruns::Reruns;
-use crate::judge::{Loss, LostWrite, ViolationKind};
-use crate::scenario::{Recipe, StockPlace};
+use crate::judge::{Level, Loss, LostWrite, Stop, ViolationKind};
+use crate::scenario::{Recipe, Reload};
 use crate::words::{count, stock};
 use crate::world::history::{History, RecordId};
 
@@ -15,8 +16,52 @@ fn note_at(history: &History, record: RecordId) -> Option<&Note> {
 }
 
 impl Run<'_> {
+    pub fn of_redis_stock(&self, chain: &mut Chain) -> Option<String> {
+        self.stop(chain).or_else(|| self.lost_write(chain))
+    }
+
+    /// Says why items stay unsold.
+    fn stop(&self, chain: &mut Chain) -> Option<String> {
+        let stop = self.focus.stop?;
+        let server = self.history.record(stop.record())?.node;
+        let (name, at) = (self.name(server), self.at(stop.record()));
+        let loss = match stop {
+            Stop::Full(_) => {
+                return Some(format!(
+                    "The memory of {name} is full. From {at} on, it refuses each sale with an OOM error."
+                ));
+            }
+            Stop::NoOrder(it) => {
+                let client = self.name(it.client);
+                let reloads = self.scenario.shop.lock_use.reload == Reload::WhenSoldOut;
+                let lesson = if reloads {
+                    ""
+                } else {
+                    " No buyer reloads a key that is sold out (shop.reload)."
+                };
+                return Some(format!(
+                    "{client} deducted an item on {name} at {at}, and the store got no order for it.{lesson}"
+                ));
+            }
+            Stop::Evicted(_) => {
+                format!("evicted the key of the stock at {at}, because its memory was full")
+            }
+            Stop::Overwritten(_) => {
+                format!("copied data without the key of the stock from its master at {at}")
+            }
+            Stop::Restarted(record) => {
+                let death = self.death_before(server, record);
+                let links = Vec::from_iter(death.map(|it| self.behind_restart(it, true)));
+                format!("restarted without the key of the stock{}", chain.because(links))
+            }
+        };
+        Some(format!(
+            "{name} {loss}. A missing key means sold out, unless a buyer reloads it (shop.reload)."
+        ))
+    }
+
     /// Says how Redis has lost the write behind the result. `None` if it has lost none.
-    pub fn lost_write(&self, chain: &mut Chain) -> Option<String> {
+    fn lost_write(&self, chain: &mut Chain) -> Option<String> {
         let LostWrite { first, second, loss } = self.focus.lost_write?;
         let [client, old, new] =
             [first.client, first.server, second.server].map(|it| self.name(it));
@@ -26,6 +71,17 @@ impl Run<'_> {
             _ => None,
         };
         let cause = match loss? {
+            Loss::Reloaded { read, set } => {
+                let Note::StockReloaded { from, stock } = *note_at(self.history, set)? else {
+                    return None;
+                };
+                let (reloader, read, set) = (self.name(from), self.at(read), self.at(set));
+                chain.is_whole = true;
+                return Some(format!(
+                    "{client} deducted an item at {at}. The store had no order for it at {read}, when {reloader} read \
+                     what was left. So the reload at {set} set the stock to {stock}, and offered that item again."
+                ));
+            }
             Loss::NeverCopied => {
                 format!("{new} never had the stock that {client} wrote to {old} at {at}")
             }
@@ -62,7 +118,7 @@ impl Run<'_> {
 /// Says why no token helps, if the second deduction was right for the stock that its server had.
 pub fn why_no_token(history: &History, lost: LostWrite) -> Option<String> {
     let LostWrite { second, loss, .. } = lost;
-    let is_right = matches!(note_at(history, second.record)?, Note::StockWritten { before, .. } if *before == second.item);
+    let is_right = matches!(note_at(history, second.record)?, Note::StockWritten { before, .. } if *before == second.left + 1);
     let [client, server] = [second.client, second.server].map(|it| history.name(it));
     (loss.is_some() && is_right).then(|| {
         format!(
@@ -75,12 +131,14 @@ pub fn why_no_token(history: &History, lost: LostWrite) -> Option<String> {
 impl Reruns<'_> {
     /// Says what the seed does if the store decides each sale.
     pub fn store_decides(&mut self) -> Option<String> {
-        self.scenario
-            .redis_stock()
-            .filter(|it| !it.is_filter && self.outcome.verdict.books.oversold() > 0)?;
-        let mut cured = self.scenario.clone().with_stock_in(StockPlace::RedisAndStore);
-        // The orders stay in the one store.
-        cured.shop.buyer.orders = Default::default();
+        let (stock, verdict) = (self.scenario.redis_stock()?, &self.outcome.verdict);
+        let is_oversold = !stock.is_filter && verdict.books.oversold() > 0;
+        let is_undersold =
+            verdict.books.missing() > 0 && Level::of(verdict.kinds()) == Level::GetsStuck;
+        let cured = self.scenario.clone().with_deciding_store();
+        if !is_oversold && !is_undersold || cured == *self.scenario {
+            return None;
+        }
         let verdict = match self.run(cured) {
             Ok(it) => it.verdict,
             Err(reason) => return Some(format!("Not tried: {reason}.")),
@@ -90,7 +148,8 @@ impl Reruns<'_> {
             _ if verdict.first(ViolationKind::Oversell).is_some() => {
                 "still loses count of the stock".to_owned()
             }
-            0 => format!(
+            _ if Level::of(verdict.kinds()) == Level::GetsStuck => "still gets stuck".to_owned(),
+            orders if orders == 0 || !is_oversold => format!(
                 "oversells nothing: the store counts {} sold, of {}",
                 books.sold, books.initial
             ),
@@ -98,6 +157,8 @@ impl Reruns<'_> {
                 format!("oversells nothing: the store refuses {}", count(orders, "order", "orders"))
             }
         };
-        Some(format!("With lock.stock_in=redis-and-store, this seed {result}."))
+        Some(format!(
+            "With lock.stock_in=redis-and-store and shop.reload=when-sold-out, this seed {result}."
+        ))
     }
 }

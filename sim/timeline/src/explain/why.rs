@@ -26,7 +26,7 @@ impl<'r> Run<'r> {
         if self.stall.is_some() {
             return self.kept().map(|it| self.why_kept(it, chain));
         }
-        if let Some(cause) = self.lost_write(chain).or_else(|| self.without_lock(chain)) {
+        if let Some(cause) = self.of_redis_stock(chain).or_else(|| self.without_lock(chain)) {
             return Some(cause);
         }
         let mut both = Vec::from_iter(
@@ -66,7 +66,8 @@ impl<'r> Run<'r> {
         let violation = self
             .focus
             .violation
-            .filter(|_| self.focus.lost_write.is_none_or(|it| it.loss.is_none()))?;
+            .filter(|_| self.focus.lost_write.is_none_or(|it| it.loss.is_none()))
+            .filter(|_| self.focus.stop.is_none())?;
         let is_said = has_cause
             && matches!(
                 violation.kind,

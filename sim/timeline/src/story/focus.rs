@@ -8,7 +8,7 @@ use fencepost_core::note::{Name, Note};
 use fencepost_core::shop::RedisStock;
 
 use crate::describe::LATE;
-use crate::judge::{Hold, HoldEnd, Level, LostWrite, Violation, ViolationKind};
+use crate::judge::{Hold, HoldEnd, Level, LostWrite, Stop, Violation, ViolationKind};
 use crate::scenario::Outcome;
 use crate::world::SimTime;
 use crate::world::history::{Event, History, RecordId};
@@ -36,6 +36,8 @@ pub struct Focus<'o> {
     pub turns: Vec<Turn>,
     /// The two deductions of one item in Redis, if the result is an order for that item.
     pub lost_write: Option<LostWrite>,
+    /// The event after which items in Redis stay unsold, if that is the result.
+    pub stop: Option<Stop>,
 }
 
 impl<'o> Focus<'o> {
@@ -52,8 +54,12 @@ impl<'o> Focus<'o> {
         let refusal = history.notes().find(|it| is_refusal(it.2)).map(|it| it.0);
         let refusal = refusal.filter(|_| Level::of(verdict.kinds()) <= Level::Overlaps);
         let last = RecordId(history.records().len().saturating_sub(1) as u32);
+        let stop = violation.and_then(|it| Stop::behind(history, it));
         let (result, turns) = match (refusal, violation) {
             (Some(refusal), _) => (refusal, all.around(refusal, &[])),
+            (None, Some(it)) if stop.is_some() => {
+                (it.record, Vec::from_iter(stop.and_then(|it| all.before(it))))
+            }
             (None, Some(it)) => {
                 let turns = all.around(it.record, &it.nodes);
                 let end = match Level::of([it.kind]) {
@@ -74,8 +80,9 @@ impl<'o> Focus<'o> {
             }
         };
         let end = refusal.and_then(|_| all.first_sale(&turns)).map_or(result, |it| it.max(result));
-        let lost_write = LostWrite::behind(history, result);
-        Self { end, result, violation: violation.filter(|_| refusal.is_none()), turns, lost_write }
+        let lost_write = LostWrite::behind(history, result).filter(|_| stop.is_none());
+        let violation = violation.filter(|_| refusal.is_none());
+        Self { end, result, violation, turns, lost_write, stop }
     }
 
     /// Returns the turn of the picture in which a client is at a record.
@@ -338,6 +345,17 @@ impl<'h> Turns<'h> {
             }
             _ => None,
         }
+    }
+
+    /// Returns the turn whose item has got no order, or else the last one with an order before the sale has stopped.
+    fn before(&self, stop: Stop) -> Option<Turn> {
+        if let Stop::NoOrder(it) = stop {
+            let (client, sent) = sender(self.history, it.record)?;
+            return self.place(client, sent).map(|it| self.all[it]);
+        }
+        let earlier =
+            self.all.iter().filter(|it| it.ordered.is_some() && it.began < Some(stop.record()));
+        earlier.max_by_key(|it| it.began).copied()
     }
 
     /// Returns the turn that goes on at a record, and the next one of another client.

@@ -58,14 +58,15 @@ impl<'o> Story<'o> {
         let (told, roles) = (self.focus.end, Roles::of(history));
         let end = RecordId(history.records().len().saturating_sub(1) as u32);
         let whole = Focus { end, turns: self.focus.turns.clone(), ..self.focus };
-        let is_promotion = |step: &Step| {
+        let is_recovery = |step: &Step| {
             let note = history.record(step.record).and_then(|it| history.note_of(it));
             note.and_then(Rank::after) == Some(Rank::Master)
+                || matches!(note, Some(Note::StockReloaded { .. }))
         };
         let all = events::all(outcome, &whole, Machines::new(outcome, &roles, fencing));
         self.steps.extend(
             all.into_iter()
-                .filter(|it| it.record > told && (it.fault.is_some() || is_promotion(it))),
+                .filter(|it| it.record > told && (it.fault.is_some() || is_recovery(it))),
         );
         self
     }

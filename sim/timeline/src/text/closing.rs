@@ -10,7 +10,7 @@ use fencepost_faults::{Action, FaultKind};
 use unicode_width::UnicodeWidthStr;
 
 use crate::describe::Glyph;
-use crate::evidence::{MISSING, Untested, good_news, lacks_pieces};
+use crate::evidence::{Untested, good_news, lacks_pieces, missing_items};
 use crate::judge::{Books, Level, Violation};
 use crate::paint::Styled as _;
 use crate::paint::{Painter, label, verdict_style};
@@ -111,7 +111,7 @@ fn result<W: Write>(
         (scenario.is_met_by(&outcome.verdict), crate::evidence::level_of(scenario, outcome));
     let books @ &Books { sold, fenced_off, .. } = &outcome.verdict.books;
     let found = match words::kinds(&outcome.verdict.kinds()) {
-        none if none.is_empty() => crate::evidence::no_violation(outcome).to_owned(),
+        none if none.is_empty() => crate::evidence::no_violation(outcome),
         kinds if level == Level::Overlaps && (lacks_pieces(books) || books.awaits_sale()) => {
             format!("{}; violated: {kinds}", crate::evidence::no_violation(outcome))
         }
@@ -119,7 +119,10 @@ fn result<W: Write>(
         kinds if level == Level::Overlaps && sold > 0 => {
             format!("{}; violated: {kinds}", good_news(fenced_off))
         }
-        kinds => format!("violated: {kinds}"),
+        kinds => match missing_items(books) {
+            Some(items) => format!("{items}; violated: {kinds}"),
+            None => format!("violated: {kinds}"),
+        },
     };
     let expectation = match &scenario.expect {
         None => String::new(),
@@ -133,7 +136,8 @@ fn result<W: Write>(
         untested => untested.map(|untested| why_untested(scenario, untested)),
     };
     let (remark, style) = (remark.unwrap_or_default(), verdict_style(level, is_expected));
-    let remark = if found == MISSING { remark.replacen(", but", ", and", 1) } else { remark };
+    let remark =
+        if found.contains(", but") { remark.replacen(", but", ", and", 1) } else { remark };
     painter.paragraph(&label("result"), style, &format!("{found}{expectation}{remark}"))?;
     Ok(level)
 }
@@ -219,6 +223,10 @@ pub fn books_line(outcome: &Outcome) -> String {
             format!(", {} deducted for an order under way", words::count(pieces, "item", "items"))
         }
     };
+    let to_reload = match books.redis.map_or(0, |it| it.to_reload) {
+        0 => String::new(),
+        pieces => format!(" ({pieces} after the next reload)"),
+    };
     let doubled = match books.doubled {
         0 => String::new(),
         orders => {
@@ -231,7 +239,7 @@ pub fn books_line(outcome: &Outcome) -> String {
         orders => format!("; {} refused by the store", words::count(orders, "order", "orders")),
     };
     format!(
-        "stock {}, {} left, {} sold: {} oversold{missing}{under_way}{doubled}{turned_away}; {} fenced off",
+        "stock {}, {} left{to_reload}, {} sold: {} oversold{missing}{under_way}{doubled}{turned_away}; {} fenced off",
         books.initial,
         books.remaining,
         books.sold,

@@ -151,6 +151,8 @@ fn unit_of_note(note: &Note) -> Option<Unit> {
         Note::Released { .. } => (63, "answer to a release", "answers to releases"),
         Note::StockInitial { .. } => (22, "opening", "openings"),
         Note::StockHeld { .. } => (65, "change of the stock", "changes of the stock"),
+        Note::StockReloaded { .. } => (18, "reload", "reloads"),
+        Note::OutOfMemory { .. } => (12, "OOM error", "OOM errors"),
         Note::TurnedAway { .. } => (12, "order refused", "orders refused"),
         Note::StockServed { .. } => (64, "read served", "reads served"),
         Note::StockSeen { .. } => (65, "stock read", "stock reads"),

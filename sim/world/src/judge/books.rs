@@ -33,6 +33,8 @@ pub struct RedisBooks {
     pub missing: u64,
     /// The number of deducted items whose buyers can still record their orders.
     pub under_way: u64,
+    /// The number of items that are left, and that Redis offers only after the next reload.
+    pub to_reload: u64,
     /// The number of orders that Redis accepted and the store refused.
     pub turned_away: u64,
     /// Whether the run has ended before a sale could show a lost write.

@@ -188,7 +188,8 @@ kinds! {
         result: "costs the holder its lock",
     }
     /// Clients got the lock, but each order failed until the end of the run, and for longer than the bound of a
-    /// stuck lock. The store refused it, or its client found the lease over.
+    /// stuck lock. The store refused it, or its client found the lease over. Or Redis has stopped the sale: it has lost the
+    /// key of the stock, or its memory is full.
     NoProgress("no-progress", 'P', GetsStuck) {
         title: "a shop that sells nothing",
         clause: "every order fails",
@@ -196,6 +197,15 @@ kinds! {
         result: "makes every order fail",
         cause: Some("every order fails, so the shop sells nothing"),
         is_late: true,
+    }
+    /// A shop with a stock in Redis stays sold out, or is bound to, although items have no order. The judge looks for
+    /// this only if the scenario asks (`Scenario::judges_undersell`).
+    Undersell("undersell", 'U', GetsStuck) {
+        title: "items that no customer can buy",
+        clause: "the shop is sold out although items have no order",
+        goal: "Each item is sold",
+        result: "leaves items unsold",
+        cause: Some("Redis no longer offers items that have no order"),
     }
 }
 

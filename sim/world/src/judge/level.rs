@@ -24,7 +24,7 @@ pub enum Level {
     NotJudged,
     /// There were two holders, a stale write or an older token, and no data was lost.
     Overlaps,
-    /// No client got the lock, every order failed, or a job was missed.
+    /// No client got the lock, the shop stopped selling, or a job was missed.
     GetsStuck,
     /// The books are wrong, a read was torn, or a job ran twice.
     LosesData,

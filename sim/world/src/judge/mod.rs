@@ -49,7 +49,7 @@ use self::listen::{Listener, replay};
 use self::no_progress::NoProgress;
 use self::oversell::Oversell;
 use self::redis_stock::Items;
-pub use self::redis_stock::{Deduction, Loss, LostWrite};
+pub use self::redis_stock::{Deduction, Loss, LostWrite, Stop};
 use self::stale_write::StaleWrite;
 use self::stuck_lock::StuckLock;
 use self::too_many_holders::TooManyHolders;
@@ -279,6 +279,12 @@ impl<'h> Checks<'h> {
         violations.extend(self.items.iter().flat_map(Items::taken_twice));
         let books = self.items.as_ref().map_or(books, |it| it.books(books));
         let mut unjudged = Vec::new();
+        for found in self.items.iter().flat_map(|it| it.unsold(&books, settings.judges_undersell)) {
+            match found {
+                Ok(violation) => violations.push(violation),
+                Err(open) => unjudged.push(open),
+            }
+        }
         if books.initial > 0 && violations.iter().all(|it| it.kind != ViolationKind::Oversell) {
             let reason = self.items.as_ref().and_then(Items::unjudged);
             let reason = reason.or_else(|| unfinished::unjudged(self.history));

@@ -8,13 +8,30 @@ use crate::model::persistence::{SavePoints, Writer};
 use crate::time::Wall;
 
 impl Server {
-    /// Sets a key before the server starts to serve. A server with save points would have saved it long before a sale, so it
-    /// saves at once.
+    /// Gives the server the save points of a default `redis-server`, unless its configuration has `save`.
+    pub(crate) fn save_by_default(&mut self) {
+        if self.sessions.snapshots.is_none() {
+            self.sessions.keep_snapshots().points = SavePoints::default();
+        }
+    }
+
+    /// Sets a key before the server starts to serve.
     pub(crate) fn preload(&mut self, key: Bytes, value: Bytes, wall: Wall) {
         self.engine.execute(&[Bytes::from("SET"), key, value], wall);
         self.engine.end_unit();
         self.sessions.pass_on(&mut self.engine);
-        self.sessions.save_if_configured(Writer::Child, &mut self.engine);
+        self.save_opening_data();
+    }
+
+    /// A server with save points would have saved its first data long before a sale, so it saves at once.
+    pub(crate) fn save_opening_data(&mut self) {
+        if !self.sessions.is_saving(Writer::Child) {
+            self.sessions.save_if_configured(Writer::Child, &mut self.engine);
+        }
+    }
+
+    pub(crate) fn has_keys(&self) -> bool {
+        self.engine.data.keyspace.iter().any(|it| !it.is_empty())
     }
 
     /// Whether a master that has just started keeps its data in a file, and has not found that file.

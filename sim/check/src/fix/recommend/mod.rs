@@ -4,6 +4,7 @@
 //!
 //! If a lost lock loses data, a set that protects the data comes first, although it leaves two holders. Other sets hold only
 //! while no fault exceeds the user's limits. A token is left out only if the other changes of its set hold without it.
+//! An atomic script and order ids depend on no timing, so they come first if they alone hold within those limits.
 //! A version column does not shut the old holder out, so it is the fix only where a token loses data or sells nothing.
 //!
 //! A search can only raise the level of a set. So the set that looks best gets the next and dearer search, until the
@@ -112,6 +113,10 @@ impl Candidate {
         self.cures.iter().any(Cure::replaces_lock)
     }
 
+    fn is_small_and_enough(&self) -> bool {
+        self.level == Level::Holds && self.cures.iter().all(|it| it.is_small)
+    }
+
     fn adds_version(&self) -> bool {
         self.cures.iter().any(Cure::adds_version)
     }
@@ -195,7 +200,14 @@ impl Check {
                 let first = (!protecting.is_empty())
                     .then(|| (it.replaces_lock(), level.max(Level::Overlaps), place));
                 let levels = [level, it.level].map(|level| level.max(goal(it)));
-                (first, levels, it.replaces_lock(), it.fails_alone, it.cures.len())
+                (
+                    !it.is_small_and_enough(),
+                    first,
+                    levels,
+                    it.replaces_lock(),
+                    it.fails_alone,
+                    it.cures.len(),
+                )
             };
             let best = (0..open.len()).min_by_key(|it| rank(&open[*it]))?;
             if open[best].found.is_some()
@@ -330,7 +342,8 @@ impl Check {
                     !cure.replaces_lock() && (it.changes_lease || it.repairs || !cure.changes_lease)
                 });
                 let is_set = |key| set.cures.iter().any(|it| it.keys().any(|it| it == key));
-                (cure.question.scenario.uses_servers() || cure.adds_version())
+                let needs_no_lock = cure.adds_version() || cure.is_small;
+                (cure.question.scenario.uses_servers() || needs_no_lock)
                     && !set.replaces_lock()
                     && is_in_order
                     && !(cure.protects && set.cures.iter().any(|it| it.protects))
@@ -421,7 +434,7 @@ impl Check {
                     catch: it.catch.clone(),
                 })
                 .collect(),
-            replaces_lock: best.replaces_lock(),
+            replaces_lock: best.replaces_lock() && !best.is_small_and_enough(),
             is_confirmed: best.searched == Some(Depth::Whole),
             is_protected_by_store: best.question.scenario.store_issues_tokens()
                 || best.question.scenario.redis_stock().is_some_and(|it| it.is_filter),

@@ -2,22 +2,20 @@
 
 use std::time::Duration;
 
+use super::redis_stock::{InRedis, NEXT_CUSTOMER};
 use super::{BuyerSettings, LeaseCheck, ShopAddress};
 use crate::note::{Note, ReleaseOutcome};
 use crate::process::Host;
 use crate::shop::client::Client;
 use crate::shop::lock_use::{Commit, LockUse, TokenFrom};
 use crate::shop::protocol::{Orders, ShopReply, ShopRequest};
-use crate::shop::{Database, StockPlace};
+use crate::shop::{Database, Reload, StockPlace};
 use crate::time::Mono;
 
 /// How long a buyer waits after an order without an answer. The wait doubles with each further one, up to the
 /// limit. Source: gRPC, `doc/connection-backoff.md`, the values of the C implementation.
 const BACKOFF: Duration = Duration::from_secs(1);
 const BACKOFF_MAX: Duration = Duration::from_secs(120);
-
-/// Redis can offer a sold item again, so customers keep coming to a shop that is sold out. This is the time between two.
-const NEXT_CUSTOMER: Duration = Duration::from_secs(2);
 
 /// What came of one order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -51,8 +49,8 @@ pub struct Shop {
     pub store: Client,
     pub orders: Client,
     stock_in: StockPlace,
-    /// The connection to the stock, if Redis has it.
-    redis: Option<Database>,
+    reload: Reload,
+    in_redis: Option<InRedis>,
     /// How many orders there have been.
     count: u64,
     /// The present order has been sent, in whole or in part.
@@ -80,7 +78,8 @@ impl Shop {
             store,
             orders,
             stock_in: address.stock_in,
-            redis: None,
+            reload: lock_use.reload,
+            in_redis: None,
             count: 0,
             is_placing: false,
             backoff: BACKOFF,
@@ -90,7 +89,10 @@ impl Shop {
     /// Lets the buyer use the connection of its lock for the stock, if the lock offers it.
     pub fn through(mut self, database: Option<Database>) -> Self {
         if self.stock_in.is_in_redis() {
-            return Self { redis: database, ..self };
+            let (host, place, work) = (self.host.clone(), self.stock_in, self.settings.work);
+            let in_redis =
+                database.map(|redis| InRedis { host, redis, place, reload: self.reload, work });
+            return Self { in_redis, ..self };
         }
         if self.settings.orders == Orders::WithStock {
             self.orders.database.clone_from(&database);
@@ -167,8 +169,9 @@ impl Shop {
     }
 
     async fn ask_stock(&mut self, request: ShopRequest) -> Option<ShopReply> {
-        match &self.redis {
-            Some(redis) => redis.0.ask(request).await,
+        match &self.in_redis {
+            // Boxed, so that the future stays small for all other shops.
+            Some(redis) => Box::pin(redis.ask(request, &mut self.store)).await,
             None => self.store.ask(request).await,
         }
     }
@@ -205,13 +208,16 @@ impl Shop {
         if let Some(failed) = failure(self.ask_stock(write).await) {
             return failed;
         }
-        if self.stock_in == StockPlace::RedisAndStore {
+        if let Some(request) = self.in_redis.as_ref().map(|it| it.after_deduction(order)) {
             self.work().await;
-            if let Some(failed) = failure(self.store.ask(ShopRequest::Take { order }).await) {
+            if let Some(failed) = failure(self.store.ask(request).await) {
                 return failed;
             }
+            if matches!(request, ShopRequest::Record { .. }) {
+                return Outcome::Placed;
+            }
         }
-        if orders == Orders::AfterStock || self.stock_in == StockPlace::Redis {
+        if orders == Orders::AfterStock {
             self.work().await;
             if !self.record(order).await {
                 return Outcome::Unknown;
@@ -256,7 +262,7 @@ impl Shop {
             Outcome::LeaseOver | Outcome::LockLost | Outcome::NoLock => {}
             Outcome::Uncommitted { .. } | Outcome::Read => {}
         }
-        outcome == Outcome::SoldOut && !self.stock_in.is_in_redis()
+        outcome == Outcome::SoldOut && self.in_redis.is_none()
     }
 }
 

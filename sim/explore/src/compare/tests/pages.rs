@@ -54,7 +54,10 @@ fn both_legends_explain_every_letter() {
     let words =
         text(&report, &TextOptions::default()).split_whitespace().collect::<Vec<_>>().join(" ");
     let page = crate::compare::html(&report);
-    for &kind in ViolationKind::BUILT_IN.iter().filter(|it| **it != ViolationKind::LostLock) {
+    for &kind in ViolationKind::BUILT_IN
+        .iter()
+        .filter(|it| !matches!(it, ViolationKind::LostLock | ViolationKind::Undersell))
+    {
         let letter = crate::compare::cell::letter(kind);
         assert!(words.contains(&format!("{letter} {kind}")), "{kind}");
         assert!(page.contains(&format!("<b>{letter}</b> {kind}")), "{kind}");

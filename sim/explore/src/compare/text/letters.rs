@@ -131,8 +131,10 @@ pub fn shown(row: &RowReport, column: Column) -> String {
 pub fn kinds_by_level() -> [(Level, Vec<ViolationKind>); 3] {
     [Level::LosesData, Level::GetsStuck, Level::Overlaps].map(|level| {
         // No row asks for lost locks.
-        let kinds =
-            ViolationKind::BUILT_IN.iter().copied().filter(|it| *it != ViolationKind::LostLock);
+        let kinds = ViolationKind::BUILT_IN
+            .iter()
+            .copied()
+            .filter(|it| !matches!(it, ViolationKind::LostLock | ViolationKind::Undersell));
         (level, kinds.filter(|kind| Level::of([*kind]) == level).collect())
     })
 }

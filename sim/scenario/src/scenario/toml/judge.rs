@@ -14,6 +14,9 @@ fn judge(keys: &mut Keys<'_, '_>, it: &mut Scenario) {
     keys.key("max_wait", wait, Maybe(Time::from(MILLISECOND)), &mut it.max_wait);
     let lost = "whether a holder that loses its lock is the violation `lost-lock`, also if `[expect]` does not name it";
     keys.key("lost_lock", lost, Switch, &mut it.judges_lost_lock);
+    let unsold =
+        "the same for `undersell`: an item that has no order, and that Redis no longer offers";
+    keys.key("undersell", unsold, Switch, &mut it.judges_undersell);
 }
 
 pub(super) fn read_judge(root: &mut Table<'_>, it: &mut Scenario) {

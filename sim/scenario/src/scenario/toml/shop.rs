@@ -2,7 +2,7 @@
 
 use fencepost_core::shop::buyer::{BuyerSettings, LeaseCheck};
 use fencepost_core::shop::{
-    Commit, Conversion, Fencing, LockUse, Orders, SecondLock, TokenFrom, WithoutLock,
+    Commit, Conversion, Fencing, LockUse, Orders, Reload, SecondLock, TokenFrom, WithoutLock,
 };
 use fencepost_faults::toml::{Keys, Maybe, OneOf, Row, Switch, Table, Time, Times, written};
 
@@ -75,6 +75,8 @@ fn lock_use(keys: &mut Keys<'_, '_>, it: &mut LockUse) {
     let conversion = "whether a buyer asks for the write lock while it holds the read lock (`upgrade`), or for \
                       the read lock while it holds the write lock (`downgrade`)";
     keys.key("conversion", conversion, OneOf("conversion", Conversion::ALL), &mut it.conversion);
+    let reload = "when a buyer sets a stock in Redis to what the store has left; `when-sold-out` includes a missing key";
+    keys.key("reload", reload, OneOf("time to reload", Reload::ALL), &mut it.reload);
 }
 
 fn buyer(keys: &mut Keys<'_, '_>, it: &mut BuyerSettings) {

@@ -1,13 +1,21 @@
-//! The steps in which a stock in Redis loses a write.
+//! The steps of a stock in Redis: a lost write, a reload, and the event that stops the sale.
 
 use fencepost_core::note::Note;
 
 use super::{Fate, Need, Spot, Teller, Tone, arrow};
-use crate::judge::{Loss, LostWrite};
+use crate::judge::{Loss, LostWrite, Stop};
 use crate::words;
+
+const RELOAD: &str = "stock-reloaded";
 
 impl Teller<'_, '_> {
     pub(super) fn of_redis_stock(&mut self, note: &Note) {
+        self.of_lost_write(note);
+        self.of_reload(note);
+        self.of_stop(note);
+    }
+
+    fn of_lost_write(&mut self, note: &Note) {
         let Some(LostWrite { first, second, loss: Some(loss) }) = self.focus.lost_write else {
             return;
         };
@@ -28,12 +36,79 @@ impl Teller<'_, '_> {
             }
             _ => return,
         };
-        // Only a fault lets a write get lost, and only a promotion gives the stock a second master.
-        let causes = self.faults.iter().map(|it| it.1).chain(self.promotions.iter().copied());
-        let causes = Vec::from_iter(causes);
+        let causes = self.faults_and_promotions();
         let step = self.add(Need::Cause, &text);
         (step.tone, step.about, step.arrows) =
             (Tone::Fault, vec![Spot::Node(second.server)], arrows);
         step.rests_on = causes;
+    }
+
+    /// Only a fault lets a write get lost, and only a promotion gives the stock a second master.
+    fn faults_and_promotions(&self) -> Vec<crate::world::history::RecordId> {
+        self.faults.iter().map(|it| it.1).chain(self.promotions.iter().copied()).collect()
+    }
+
+    /// Tells the reload that offers a sold item, or else the first one.
+    fn of_reload(&mut self, note: &Note) {
+        let Note::StockReloaded { from, stock } = *note else { return };
+        let overtaken = self.focus.lost_write.and_then(|it| match it.loss? {
+            Loss::Reloaded { set, .. } => Some((set, it.first.client)),
+            _ => None,
+        });
+        let remark = match overtaken {
+            Some((set, client)) if set == self.id => {
+                format!(". The store did not have the order of {} yet", self.name(client))
+            }
+            None if !self.has_told(RELOAD) => String::new(),
+            _ => return,
+        };
+        let (id, server) = (self.id, self.record.node);
+        let [name, server_name] = [from, server].map(|it| self.name(it));
+        let text =
+            format!("{name} reloads a stock of {stock} from the store into {server_name}{remark}");
+        let step = self.add(Need::Cause, &text);
+        step.tone = if remark.is_empty() { Tone::Plain } else { Tone::Fault };
+        step.arrows = vec![arrow(Spot::Node(from), Spot::Node(server), "reload", Fate::Arrives)];
+        step.topic = Some((RELOAD, id));
+    }
+
+    fn of_stop(&mut self, note: &Note) {
+        let Some((stop, violation)) = self.focus.stop.zip(self.focus.violation) else { return };
+        let name = self.name(self.record.node);
+        let event = match stop {
+            _ if self.id != stop.record() => None,
+            Stop::Evicted(_) => Some("evicts the key of the stock"),
+            Stop::Restarted(_) => Some("has restarted without the key of the stock"),
+            Stop::Overwritten(_) => {
+                Some("copies the data of its master, which lack the key of the stock")
+            }
+            Stop::Full(_) | Stop::NoOrder(_) => None,
+        };
+        if let Some(event) = event {
+            let causes = self.faults_and_promotions();
+            let step = self.add(Need::Cause, &format!("{name} {event}"));
+            (step.tone, step.rests_on) = (Tone::Fault, causes);
+        }
+        if self.id != violation.record {
+            return;
+        }
+        let unsold = words::count(self.machines.outcome.verdict.books.missing(), "item", "items");
+        let (text, refused) = match *note {
+            Note::OutOfMemory { from } => {
+                let buyer = self.name(from);
+                (
+                    format!("{name} is out of memory, and refuses {buyer}: the sale stops"),
+                    Some(from),
+                )
+            }
+            Note::SoldOut { .. } => {
+                (format!("{name} finds the shop sold out, and nobody can buy {unsold}"), None)
+            }
+            _ => (format!("so nobody can buy {unsold}"), None),
+        };
+        let (server, causes) = (Spot::Node(self.record.node), self.faults_and_promotions());
+        let step = self.add(Need::Result, &text);
+        (step.tone, step.rests_on) = (Tone::Bad, causes);
+        step.arrows.extend(refused.map(|it| arrow(Spot::Node(it), server, "OOM", Fate::Refused)));
     }
 }

@@ -2,7 +2,9 @@
 //!
 //! So both commands have the servers of the copies, and nothing else. The history of the run ends before `--verify`.
 
+use std::cell::Cell;
 use std::collections::BTreeSet;
+use std::rc::Rc;
 use std::time::Duration;
 
 use fencepost_check::parts::facts;
@@ -52,6 +54,8 @@ enum Stage {
 pub struct Stages<'t> {
     stage: Stage,
     setup: Option<Hook>,
+    /// Tells the simulated servers that they have all data of the setup.
+    is_set_up: Rc<Cell<bool>>,
     verify: Option<Hook>,
     application: Application<'t>,
     plan: &'t Plan,
@@ -67,12 +71,14 @@ impl<'t> Stages<'t> {
     pub fn new(
         harness: Harness<'t>,
         [setup, verify]: [Option<Hook>; 2],
+        is_set_up: Rc<Cell<bool>>,
         application: Application<'t>,
         plan: &'t Plan,
     ) -> Self {
         Self {
             stage: Stage::New,
             setup,
+            is_set_up,
             verify,
             application,
             plan,
@@ -262,6 +268,7 @@ impl<'t> Stages<'t> {
                     Stage::SetUp(now + ARRIVAL)
                 }
                 (Stage::New | Stage::SetUp(_), ..) => {
+                    self.is_set_up.set(true);
                     if let RunClock::Virtual(supervised) = &harness.clock {
                         supervised.supervisor().watch_writes();
                     }

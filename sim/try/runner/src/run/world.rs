@@ -129,6 +129,7 @@ impl Means<'_> {
         let store = Rc::new(RefCell::new(ShopStore::new(&books)));
         let shared = store.clone();
         let store_node = world.add_server("store", move |_| StoreNode(shared.clone()));
+        let is_set_up = Rc::default();
         let real = match &settings.with {
             Some(program) => {
                 let launcher = launcher(&program.to_string_lossy(), Vec::new(), None);
@@ -136,6 +137,10 @@ impl Means<'_> {
                 // The events cost time, and a search takes its evidence from the run without faults.
                 real.changes = (time == Time::Virtual && plan.series().is_none()).then(Vec::new);
                 Some(real)
+            }
+            None if settings.setup.is_some() => {
+                settings.backend.add_to_fill(&mut world, &is_set_up);
+                None
             }
             None => {
                 settings.backend.add(&mut world);
@@ -274,6 +279,6 @@ impl Means<'_> {
             on_progress: self.on_progress,
             clock,
         };
-        Stages::new(harness, [setup, verify], application, plan).run(world)
+        Stages::new(harness, [setup, verify], is_set_up, application, plan).run(world)
     }
 }

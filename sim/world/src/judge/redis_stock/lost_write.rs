@@ -2,7 +2,7 @@
 
 use fencepost_core::note::Note;
 
-use super::{Deduction, Items};
+use super::{Deduction, Items, read_behind};
 use crate::history::{Event, History, RecordId};
 
 /// Two deductions of one item, in the order in which the servers made them.
@@ -23,6 +23,8 @@ pub enum Loss {
     Restarted(RecordId),
     /// It has copied an older stock from its master, at this record.
     Overwritten(RecordId),
+    /// A buyer has reloaded the key at `set`. The store had no order for the first deduction at `read`.
+    Reloaded { read: RecordId, set: RecordId },
 }
 
 impl LostWrite {
@@ -44,7 +46,15 @@ impl LostWrite {
 
 fn loss(history: &History, first: &Deduction, second: &Deduction) -> Option<Loss> {
     let between = || history.notes().filter(|it| first.record < it.0 && it.0 < second.record);
-    let sets_back = |note: &Note| matches!(*note, Note::StockWritten { before, after, .. } if after >= before && after >= first.item);
+    let reload = between().filter_map(|(set, _, note)| match note {
+        Note::StockReloaded { from, .. } => Some((read_behind(history, *from, set)?, set)),
+        _ => None,
+    });
+    if let Some((read, set)) = reload.last().filter(|it| first.sale.is_none_or(|sale| it.0 < sale))
+    {
+        return Some(Loss::Reloaded { read, set });
+    }
+    let sets_back = |note: &Note| matches!(*note, Note::StockWritten { before, after, .. } if after >= before && after > first.left);
     if between().any(|it| sets_back(it.2)) {
         return None;
     }
@@ -55,10 +65,12 @@ fn loss(history: &History, first: &Deduction, second: &Deduction) -> Option<Loss
     for (id, record, note) in between().filter(|it| it.1.node == second.server) {
         match note {
             Note::KeySet { .. } if record.cause == own_cause => break,
-            Note::StockHeld { stock: Some(stock), .. } if *stock < first.item => {
+            Note::StockHeld { stock: Some(stock), .. } if *stock <= first.left => {
                 has_write |= is_copied(history, id);
             }
-            Note::StockHeld { stock: Some(_), .. } if has_write => gone = gone.or(Some(id)),
+            Note::StockHeld { stock: Some(_), .. } if has_write && is_copied(history, id) => {
+                gone = gone.or(Some(id));
+            }
             _ => {}
         }
     }

@@ -9,27 +9,34 @@
 //! 4. B records its order, which has item 5 too. This is the violation.
 //! ```
 //!
-//! * *Sold* means that an order is recorded. An item that was deducted and has no order is *missing*, which is no violation.
+//! * *Sold* means that an order is recorded. An item that was deducted and has no order is *missing*. See [`unsold`].
+//! * A reload gives the stock other numbers. See [`numbering`].
 //! * A repeated script that takes two items for one order is a violation.
 //! * A run that ends while a sold item is on offer again is not judged.
 //! * If the store decides each sale, only the store's books can be wrong. Redis can still hide items from the buyers.
 
 mod copies;
 mod lost_write;
+mod numbering;
+mod unsold;
 
 use std::collections::BTreeMap;
 
 use fencepost_core::lean::VecMap;
 use fencepost_core::machine::NodeId;
+use fencepost_core::message::Message;
 use fencepost_core::note::Note;
-use fencepost_core::shop::RedisStock;
+use fencepost_core::shop::{RedisStock, ShopReply};
 
 use self::copies::Copies;
 pub use self::lost_write::{Loss, LostWrite};
+use self::numbering::Numbering;
+use self::unsold::Refusals;
+pub use self::unsold::Stop;
 use super::books::{RedisBooks, is_deduction};
 use super::halves::sent;
 use super::{Books, Violation, ViolationKind, each_once};
-use crate::history::{History, Record, RecordId};
+use crate::history::{Event, History, Record, RecordId};
 
 /// A change of the stock that a buyer has asked for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -38,7 +45,9 @@ pub struct Deduction {
     pub server: NodeId,
     /// The server's note.
     pub record: RecordId,
-    pub item: u64,
+    /// The stock that it has left.
+    pub left: u64,
+    item: u64,
     order: u64,
     sent: RecordId,
     /// The note of the order that has got the item.
@@ -50,6 +59,8 @@ pub struct Items<'h> {
     history: &'h History,
     stock: &'h RedisStock,
     copies: Copies,
+    numbering: Numbering,
+    refusals: Refusals,
     /// The deductions by their buyer and their sending.
     deductions: BTreeMap<(NodeId, RecordId), Deduction>,
     /// The first deduction of each item that has an order.
@@ -63,9 +74,19 @@ pub struct Items<'h> {
 impl<'h> Items<'h> {
     /// `None` unless Redis has the stock.
     pub fn new(history: &'h History) -> Option<Self> {
-        let (copies, deductions, sold, finished, sold_twice, turned_away) = Default::default();
         let stock = history.redis_stock()?;
-        Some(Self { history, stock, copies, deductions, sold, finished, sold_twice, turned_away })
+        Some(Self {
+            history,
+            stock,
+            copies: Copies::default(),
+            numbering: Numbering::at_opening(stock.initial),
+            refusals: Refusals::default(),
+            deductions: BTreeMap::new(),
+            sold: BTreeMap::new(),
+            finished: VecMap::new(),
+            sold_twice: 0,
+            turned_away: 0,
+        })
     }
 
     /// Returns the items after all notes up to a record.
@@ -79,15 +100,22 @@ impl<'h> Items<'h> {
 
     /// Enters any note. Returns a violation if an order gets an item that another order has.
     pub fn enter(&mut self, id: RecordId, record: &Record, note: &Note) -> Option<Violation> {
+        self.refusals.enter(id, record, note);
         match *note {
             Note::StockHeld { stock, is_master } => {
-                self.copies.enter(record.node, stock, is_master)
+                self.copies.enter(id, record.node, stock, is_master);
             }
-            Note::StockWritten { from: client, order, after, .. }
+            Note::StockReloaded { from, .. } => {
+                let read = read_behind(self.history, from, id);
+                let sold = self.sold.values().filter(|it| it.sale < read).map(|it| it.item);
+                self.numbering = Numbering::after_reload(self.stock.initial, &sold.collect());
+            }
+            Note::StockWritten { from: client, order, after: left, .. }
                 if is_deduction(self.history, record, note) =>
             {
-                let (server, item, sent) = (record.node, after + 1, sent(self.history, id));
-                let it = Deduction { client, server, record: id, item, order, sent, sale: None };
+                let (server, sent, sale) = (record.node, sent(self.history, id), None);
+                let item = self.numbering.item(left + 1);
+                let it = Deduction { client, server, record: id, left, item, order, sent, sale };
                 self.deductions.insert((client, sent), it);
             }
             Note::OrderRecorded { from, .. } | Note::WriteTaken { from, .. } => {
@@ -130,7 +158,11 @@ impl<'h> Items<'h> {
     fn in_words(&self, it: &Deduction) -> String {
         let [client, server] = [it.client, it.server].map(|node| self.history.name(node));
         let at = self.history.record(it.record).map(|it| it.at).unwrap_or_default();
-        format!("{client} left a stock of {} on {server} at {at}", it.item - 1)
+        format!("{client} left a stock of {} on {server} at {at}", it.left)
+    }
+
+    fn offers(&self, item: u64) -> bool {
+        self.numbering.offers(self.copies.on_offer(), item)
     }
 
     /// Returns the deductions whose buyers can still record their orders.
@@ -149,7 +181,7 @@ impl<'h> Items<'h> {
         let mut first_of_order = BTreeMap::new();
         let mut all = Vec::from_iter(self.deductions.values().filter(|it| {
             let is_own = self.sold.get(&it.item).is_none_or(|sold| sold.order == it.order);
-            it.order != RedisStock::NO_ORDER && it.item > self.copies.on_offer() && is_own
+            it.order != RedisStock::NO_ORDER && !self.offers(it.item) && is_own
         }));
         all.sort_unstable_by_key(|it| it.record);
         let again = |second: &&Deduction| {
@@ -174,8 +206,8 @@ impl<'h> Items<'h> {
         let master =
             self.copies.master().filter(|_| !self.stock.is_filter && !self.sold.is_empty())?;
         let name = self.history.name(master);
-        let (lowest, on_offer) = (self.sold.keys().next()?, self.copies.on_offer());
-        if *lowest <= on_offer {
+        if self.sold.keys().any(|it| self.offers(*it)) {
+            let on_offer = self.copies.on_offer();
             return Some(format!(
                 "{name} has a stock of {on_offer} again, and no order has followed the lost write"
             ));
@@ -203,20 +235,32 @@ impl<'h> Items<'h> {
         } else {
             let mut taken = Vec::from_iter(under_way.iter().map(|it| it.item));
             taken.extend(self.sold.keys());
-            taken.retain(|it| *it > on_offer);
+            taken.retain(|it| !self.offers(*it));
             taken.sort_unstable();
             taken.dedup();
             (on_offer, self.stock.initial.saturating_sub(on_offer + taken.len() as u64))
         };
+        let to_reload = if self.awaits_reload() { missing } else { 0 };
         let redis = RedisBooks {
             oversold: if self.stock.is_filter { of_store.oversold() } else { self.sold_twice },
-            missing,
+            missing: missing - to_reload,
+            to_reload,
             under_way: if self.stock.is_filter { 0 } else { under_way.len() as u64 },
             turned_away: self.turned_away,
             awaits_sale: self.unjudged().is_some(),
         };
-        Books { remaining, redis: Some(redis), ..of_store }
+        Books { remaining: remaining + to_reload, redis: Some(redis), ..of_store }
     }
+}
+
+/// Returns when the store has told a buyer the stock with which that buyer reloads the key at a note.
+fn read_behind(history: &History, buyer: NodeId, reload: RecordId) -> Option<RecordId> {
+    let earlier = history.records().get(..sent(history, reload).0 as usize)?;
+    earlier.iter().rev().filter(|it| it.node == buyer).find_map(|record| {
+        let Event::Delivered(message) = record.event else { return None };
+        let it = history.message(message);
+        matches!(it.message, Message::ShopReply(ShopReply::Stock { .. })).then_some(it.sent)
+    })
 }
 
 /// Returns the books of a whole history, after those of its store.

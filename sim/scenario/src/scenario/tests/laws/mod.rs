@@ -277,7 +277,7 @@ prop_compose! {
         let mut scenario = Scenario {
 length: Scenario::default().length, notes: Default::default(),
             title, explain, seed, duration, backend, lock, shop, load, network,
-            faults: Vec::new(), random_faults, judges_lost_lock: max_wait.is_some(), limits, stuck_after, max_wait,
+            faults: Vec::new(), random_faults, judges_lost_lock: max_wait.is_some(), judges_undersell: false, limits, stuck_after, max_wait,
             invariants: Vec::new(), expect, tasks: Vec::new(),
             cures: (0..count % 3).map(|number| format!("failure-{number}")).collect(),
         };
