@@ -36,7 +36,7 @@ fn script_under(fault: &str) -> Scenario {
 }
 
 fn run(text: &str) -> Outcome {
-    outcome_of(&Scenario::from_toml("sale", text).expect("a valid scenario"))
+    Scenario::from_toml("sale", text).expect("a valid scenario").run(0).expect("a run")
 }
 
 fn loss(outcome: &Outcome) -> Option<Loss> {
@@ -234,10 +234,11 @@ fn one_run_that_ends_with_a_sold_item_on_offer_keeps_a_hunt_from_holding() {
 #[test]
 fn the_stock_of_the_newest_master_counts() {
     let sale = of_corpus("stock-in-redis-two-masters").but(|s| {
-        (s.duration, s.shop.lock_use.rivals_after) = (Duration::from_secs(20), Duration::from_secs(30));
+        (s.duration, s.shop.lock_use.rivals_after) =
+            (Duration::from_secs(20), Duration::from_secs(30));
     });
-    let verdict = outcome_of(&sale).verdict;
-    assert_eq!((verdict.books.remaining, verdict.books.awaits_sale()), (2, true));
+    let books = outcome_of(&sale).verdict.books;
+    assert_eq!((books.remaining, books.awaits_sale()), (2, true));
 }
 
 #[test]

@@ -10,8 +10,7 @@ use fencepost_stories::{of_corpus, outcome_of};
 use fencepost_timeline::evidence::{Evidence, level_of};
 
 const CRASH: &str = r#"faults = [{ kind = "crash", node = "redis", at = "3s", for = "100ms" }]"#;
-const BUYER_DIES: &str =
-    r#"faults = [{ kind = "crash", node = "buyer-1", when = { event = "stock-written", nth = 3 } }]"#;
+const BUYER_DIES: &str = r#"faults = [{ kind = "crash", node = "buyer-1", when = { event = "stock-written", nth = 3 } }]"#;
 const LOAD: &str = "load = { keys_per_second = 20, value_bytes = 16384 }";
 
 /// Returns a sale of nine items by a script on one Redis.
@@ -35,7 +34,7 @@ fn buyer_dies() -> Scenario {
 }
 
 fn asked(scenario: Scenario) -> Outcome {
-    outcome_of(&scenario.but(|s| s.judges_undersell = true))
+    scenario.but(|s| s.judges_undersell = true).run(0).expect("a run")
 }
 
 #[test]
@@ -129,14 +128,40 @@ fn the_reload_of_the_corpus_needs_no_fault() {
     assert_eq!(outcome_of(&sale.with_reload(Reload::Never)).oversold(), 0);
 }
 
+/// A run that has not sold out goes on with the same faults, unless one of them never ends.
+fn sells_each_item_once(hunt: &str) {
+    let sale = of_corpus(hunt);
+    sale.sweep(0..20).must_hold("the shop sells each item once", |short| {
+        let has_end = |it: &Fault| it.length.is_some() || it.kind().is_instant();
+        let is_sold_out = |it: &Outcome| it.verdict.books.sold == sale.shop.stock;
+        let (mut longer, mut later) = (sale.clone(), None);
+        (longer.faults, longer.random_faults) = (short.plan.clone(), None);
+        let can_recover = short.plan.iter().all(has_end);
+        for seconds in [120, 600] {
+            if can_recover && !is_sold_out(later.as_ref().unwrap_or(short)) {
+                longer.duration = Duration::from_secs(seconds);
+                later = Some(longer.run(short.run.seed).map_err(|it| it.to_string())?);
+            }
+        }
+        let last = later.as_ref().unwrap_or(short);
+        let is_right = [short, last].iter().all(|it| it.verdict.violations.is_empty());
+        if is_right && (is_sold_out(last) || !can_recover) { Ok(()) } else { Err(last.to_string()) }
+    });
+}
+
+#[test]
+fn the_fix_sells_each_item_once_on_one_redis() {
+    sells_each_item_once("fixed-sale-redis");
+}
+
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
-fn the_fix_neither_oversells_nor_undersells() {
-    for servers in ["redis", "sentinel", "cluster"] {
-        let hunt = of_corpus(&format!("fixed-sale-{servers}"));
-        for seed in 0..10 {
-            let verdict = hunt.run(seed).unwrap().verdict;
-            assert_eq!(verdict.violations, [], "{servers}, seed {seed}");
-        }
-    }
+fn the_fix_sells_each_item_once_on_sentinel() {
+    sells_each_item_once("fixed-sale-sentinel");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn the_fix_sells_each_item_once_on_a_cluster() {
+    sells_each_item_once("fixed-sale-cluster");
 }

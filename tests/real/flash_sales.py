@@ -76,6 +76,7 @@ class Shop:
 
     def __init__(self, database, stock, deduct, decides=False, reloads=False):
         self.database, self.connection = database.fresh(stock), database.connect()
+        self.sale = set_up(database, SALE)
         self.stock, self.take, self.decides, self.reloads = stock, deduct, decides, reloads
 
     def deduct(self, server):
@@ -91,7 +92,7 @@ class Shop:
 
     def order(self):
         if self.decides:
-            Order(self.connection, SALE).finish()
+            Order(self.connection, self.sale).finish()
         else:
             execute(self.connection, ORDER)
             self.connection.commit()

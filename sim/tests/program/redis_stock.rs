@@ -55,7 +55,50 @@ fn check_finds_the_lost_deduction_and_advises_the_update() {
     let answer = stdout(&done);
     assert!(answer.contains("brings a sold item back"), "{answer}");
     assert!(answer.contains("Fix: let a conditional `UPDATE`"), "{answer}");
+    assert!(answer.contains("SET stock :items KEEPTTL"), "{answer}");
     assert!(!answer.contains("not-judged"), "{answer}");
+}
+
+/// Returns the answer of `check` in one line, after the check of its fix has passed.
+fn answer_with_a_working_fix(arguments: &str) -> String {
+    let answer = stdout(&line(&format!("check {arguments}"))).replace(" \\\n", "");
+    let (_, fixed) =
+        answer.split_once("and passes:\n  fencepost ").unwrap_or_else(|| panic!("{answer}"));
+    let fixed = line(&fixed.lines().next().unwrap().replace('\'', ""));
+    assert_eq!(fixed.status.code(), Some(0), "{}", stdout(&fixed));
+    Vec::from_iter(answer.split_whitespace()).join(" ")
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn check_gives_each_failure_of_a_script_its_cause_and_a_fix_that_works() {
+    for (settings, cause, fix) in [
+        ("stock_in=redis", "Redis restarts from an older snapshot", "shop.reload=when-sold-out"),
+        ("stock_in=redis --set save=\"\"", "without the key", "lock.stock_in=redis-and-store"),
+        ("stock_in=redis-and-store --set save=\"\"", "without the key", "Fix: reload the key"),
+        ("stock_in=redis --set shop.retries=3", "a retry take a second item", "shop.order_id=true"),
+        (
+            "stock_in=redis --set shop.reload=when-sold-out",
+            "a reload offers",
+            "conditional `UPDATE`",
+        ),
+    ] {
+        let answer =
+            answer_with_a_working_fix(&format!("conditional-update@redis --set {settings}"));
+        assert!(answer.starts_with("A script on one Redis can "), "{answer}");
+        assert!(answer.contains(cause) && answer.contains(fix), "{answer}");
+        let prose = answer.replace("lock.stock_in", "");
+        assert!(!prose.contains("lock") && !prose.contains("lease"), "{answer}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn check_advises_a_script_only_where_that_is_enough() {
+    for (limits, fix) in [(" --assume everyday", "in one script"), ("", "conditional `UPDATE`")] {
+        let answer = answer_with_a_working_fix(&format!("none@redis --set stock_in=redis{limits}"));
+        assert!(answer.contains(fix) && answer.matches("Fix").count() == 1, "{answer}");
+    }
 }
 
 #[test]

@@ -4,7 +4,7 @@ use fencepost_core::machine::NodeId;
 use fencepost_faults::{Action, FaultClass};
 
 use super::super::focus::has_fired;
-use super::{Fate, Need, Teller, Tone, arrow};
+use super::{Fate, Need, Spot, Teller, Tone, arrow};
 use crate::describe::View as _;
 use crate::words::{clause, list, spaced};
 use crate::world::FaultOutcome;
@@ -39,7 +39,10 @@ impl Teller<'_, '_> {
                 "The partition blocks it, and TCP tries again after longer and longer waits",
             ),
             Event::Waiting(message) => {
-                self.late_order(message, "It waits in the socket of the paused store")
+                let receiver = self.machines.state.history().message(message).to;
+                let paused =
+                    if self.keeper(receiver).1 == Spot::Store { "store" } else { "server" };
+                self.late_order(message, &format!("It waits in the socket of the paused {paused}"));
             }
             Event::Resumed if self.ends_a_told_fault() => {
                 let belief = if self.believes(node) {

@@ -185,3 +185,26 @@ impl Items<'_> {
         Some(Violation { kind, at: history.record(record)?.at, record, nodes, detail })
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use fencepost_core::shop::RedisStock;
+
+    use super::*;
+    use crate::judge::testing::{A, B, REDIS, TestRun, verdict};
+
+    #[test]
+    fn a_reload_has_failed_if_one_buyer_finds_the_shop_sold_out_twice() {
+        let mut run = TestRun::new();
+        let (key, reload) = ("stock".into(), Reload::WhenSoldOut);
+        run.history.redis_stock = Some(RedisStock { key, initial: 2, is_filter: true, reload });
+        let held = |stock| Note::StockHeld { stock, is_master: true };
+        run.stock(2).note(REDIS, held(Some(2))).note(REDIS, held(None));
+        for (buyer, missing) in [(A, 0), (B, 0), (A, 2)] {
+            let verdict = verdict(run.note(buyer, Note::SoldOut { thread: 0 }));
+            assert_eq!(verdict.books.missing(), missing);
+            assert_eq!(verdict.first(ViolationKind::NoProgress).is_some(), missing > 0);
+            assert_eq!(verdict.why_unjudged(ViolationKind::NoProgress).is_some(), missing == 0);
+        }
+    }
+}
