@@ -6,8 +6,9 @@ use fencepost::judge::ViolationKind::{NoProgress, Oversell, Undersell};
 use fencepost::prelude::*;
 use fencepost_report::html::drawing::short_headline;
 use fencepost_report::html::headline;
+use fencepost_scenario::evidence::Evidence;
 use fencepost_stories::{of_corpus, outcome_of};
-use fencepost_timeline::evidence::{Evidence, level_of};
+use fencepost_timeline::evidence::{level_of, missing_items_in};
 
 const CRASH: &str = r#"faults = [{ kind = "crash", node = "redis", at = "3s", for = "100ms" }]"#;
 const BUYER_DIES: &str = r#"faults = [{ kind = "crash", node = "buyer-1", when = { event = "stock-written", nth = 3 } }]"#;
@@ -70,8 +71,8 @@ fn undersell_is_a_violation_only_on_request_but_each_headline_counts_the_items()
     for said in [headline(&scenario, &outcome), short_headline(&scenario, &outcome)] {
         assert!(said.ends_with("1 item is neither left nor sold."), "{said}");
     }
-    let evidence = Evidence::of(&scenario, &outcome);
-    let of_hunt = evidence.plus(evidence).missing_items().unwrap();
+    let evidence = Evidence::of(&outcome.verdict.books, None);
+    let of_hunt = missing_items_in(evidence.plus(evidence)).unwrap();
     assert_eq!(of_hunt, "in 2 seeds, 1 item is neither left nor sold");
     let story = scenario.sweep(0..1).must_find(Undersell).story();
     assert!(story.contains("nobody can buy 1 item"), "{story}");

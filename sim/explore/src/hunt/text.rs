@@ -200,7 +200,7 @@ fn verdict<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt::
     if let Some(why) = report.untested() {
         return untested(why, painter, report);
     }
-    let missing = report.evidence.and_then(|it| it.missing_items());
+    let missing = report.evidence.and_then(fencepost_timeline::evidence::missing_items_in);
     let mut found = match (words::kinds(report.violations_by_kind.keys()), missing) {
         (none, Some(items)) if none.is_empty() => format!("nothing was oversold, but {items}"),
         (none, None) if none.is_empty() => "nothing was wrong".to_owned(),
@@ -225,7 +225,7 @@ impl HuntReport {
     /// Returns the findings with what they meant for the data, if they are only overlaps.
     pub(crate) fn with_news(&self, found: &str) -> String {
         let evidence = self.evidence.filter(|_| self.level() == Level::Overlaps);
-        match evidence.map(|evidence| (evidence, evidence.untested(None))) {
+        match evidence.map(|evidence| (evidence, evidence.untested)) {
             Some((
                 _,
                 Some(why @ (Untested::NothingSold | Untested::TooShort | Untested::Blocked)),
