@@ -163,8 +163,9 @@ fn a_run_without_a_sale_after_the_lost_write_is_not_judged() {
 
 #[test]
 fn an_item_without_an_order_is_counted_and_sets_no_level() {
-    let scenario =
-        script_under(r#"{ kind = "crash", node = "buyer-1", when = { event = "stock-written" } }"#);
+    let scenario = script_under(
+        r#"{ kind = "crash", node = "buyer-1", when = { event = "stock-written", nth = 3 } }"#,
+    );
     let outcome = outcome_of(&scenario);
     let books = outcome.verdict.books;
     assert_eq!((books.sold, books.missing(), books.oversold()), (8, 1, 0));

@@ -129,10 +129,23 @@ fn the_reload_of_the_corpus_needs_no_fault() {
     assert_eq!(outcome_of(&sale.with_reload(Reload::Never)).oversold(), 0);
 }
 
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_first_test_of_a_script_finds_both_failures_and_passes_with_the_fix() {
+    let script = Scenario::redis().but(|s| s.lock = Recipe::ConditionalUpdate);
+    let script = script.with_stock_in(StockPlace::Redis);
+    let fixed =
+        script.clone().with_stock_in(StockPlace::RedisAndStore).with_reload(Reload::WhenSoldOut);
+    for kind in [Oversell, Undersell] {
+        script.clone().sweep(0..300).must_find(kind);
+        fixed.clone().sweep(0..100).must_never(kind);
+    }
+}
+
 /// A run that has not sold out goes on with the same faults, unless one of them never ends.
 fn sells_each_item_once(hunt: &str) {
     let sale = of_corpus(hunt);
-    sale.sweep(0..20).must_hold("the shop sells each item once", |short| {
+    sale.clone().sweep(0..20).must_hold("the shop sells each item once", |short| {
         let has_end = |it: &Fault| it.length.is_some() || it.kind().is_instant();
         let is_sold_out = |it: &Outcome| it.verdict.books.sold == sale.shop.stock;
         let (mut longer, mut later) = (sale.clone(), None);

@@ -121,8 +121,10 @@ fn bars(report: &CheckReport, margins: &[(String, &Margin)]) -> Markup {
             span {}
             div class="axis" { span { "0" } @for tick in 1..=TICKS { span { (about(most / TICKS * tick)) } } }
             figcaption class="dim" {
-                "The axis has the size of the fault. Green: it holds. Yellow: two holders. Red: lost data. "
-                "Grey: not tried. The solid line is the lease, and the dashed line is your limit."
+                "The axis has the size of the fault. Green: the " (report.lock.noun()) " holds. Yellow: two holders. Red: lost data. "
+                "Grey: not tried. "
+                @if lease.is_some() { "The solid line is the lease, and the dashed" } @else { "The dashed" }
+                " line is your limit."
             }
         }
     }
@@ -136,8 +138,10 @@ fn cures(report: &CheckReport) -> Markup {
     html! {
         (table(rows::cure_columns(report), cures.map(|cure| (rows::cure_cells(report, cure), false, None))))
         p class="dim" {
-            "Latency: the time to get a free lock. Messages: for each grant. "
-            "Blocked: how long a crashed holder keeps the lock from other clients."
+            @if report.lock.is_lock {
+                "Latency: the time to get a free lock. Messages: for each grant. "
+                "Blocked: how long a crashed holder keeps the lock from other clients."
+            }
             @if report.lost_lock.is_some() {
                 " Lost-lock: the shortest outage of the servers that costs a healthy holder its lock."
             }
