@@ -47,7 +47,7 @@ pub fn finds(claim: impl FnOnce()) -> bool {
     false
 }
 
-/// Sweeps for claims that take long.
+/// Sweeps for claims that take long. They run only their own seeds.
 pub trait ByTier {
     /// Takes two seeds in `cargo test`, and `long` seeds in the second tier.
     fn sweep_by_tier(self, long: u64) -> Sweep;
@@ -58,12 +58,17 @@ pub trait ByTier {
 
 impl ByTier for Scenario {
     fn sweep_by_tier(self, long: u64) -> Sweep {
-        self.sweep(seeds(2, long))
+        self.sweep(seeds(2, long)).sample()
     }
 
     fn sweep_once_or(self, long: u64) -> Sweep {
-        self.sweep(seeds(1, long))
+        self.sweep(seeds(1, long)).sample()
     }
+}
+
+/// Keeps each written fault at its first moment in `cargo test`. The second tier tries the other moments too.
+pub fn with_moments_by_tier(scenario: Scenario) -> Scenario {
+    if cfg!(long_tests) { scenario } else { scenario.but(|s| s.faults = s.written_plan()) }
 }
 
 /// One Redis, Sentinel, RedLock and ZooKeeper, each under its random faults.

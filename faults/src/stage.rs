@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use crate::draw::Rush;
 use crate::kind::{Aim, FaultKind};
 
 /// The possible targets of faults, and the times that matter for them.
@@ -29,6 +30,8 @@ pub struct Stage {
     pub ttl: Duration,
     /// Faults that begin at a fixed time begin at a multiple of this.
     pub grain: Duration,
+    /// The sale, if many buyers end it early. Random faults then aim at it.
+    pub rush: Option<Rush>,
 }
 
 /// A group of nodes that random faults can be limited to.
@@ -93,7 +96,8 @@ impl Stage {
     }
 
     /// The kinds of faults that have a target here.
-    pub(crate) fn possible_kinds(&self) -> impl Iterator<Item = FaultKind> {
+    #[doc(hidden)]
+    pub fn possible_kinds(&self) -> impl Iterator<Item = FaultKind> {
         let needs_failover = |kind: &FaultKind| matches!(kind.row().aim, Aim::FailoverTarget(_));
         let has_failover = !self.failover_targets.is_empty();
         FaultKind::list().iter().copied().filter(move |kind| has_failover || !needs_failover(kind))
@@ -148,6 +152,7 @@ pub(crate) mod testing {
             duration: Duration::from_secs(60),
             ttl: Duration::from_secs(10),
             grain: Duration::from_millis(1),
+            rush: None,
         }
     }
 }

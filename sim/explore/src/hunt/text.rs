@@ -201,9 +201,12 @@ fn verdict<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt::
         return untested(why, painter, report);
     }
     let missing = report.evidence.and_then(fencepost_timeline::evidence::missing_items_in);
+    let so_far = if report.is_complete() { "" } else { " so far" };
     let mut found = match (words::kinds(report.violations_by_kind.keys()), missing) {
-        (none, Some(items)) if none.is_empty() => format!("nothing was oversold, but {items}"),
-        (none, None) if none.is_empty() => "nothing was wrong".to_owned(),
+        (none, Some(items)) if none.is_empty() => {
+            format!("nothing was oversold{so_far}, but {items}")
+        }
+        (none, None) if none.is_empty() => format!("nothing was wrong{so_far}"),
         (kinds, Some(items)) => format!("{items}; found: {kinds}"),
         (kinds, None) => report.with_news(&format!("found: {kinds}")),
     };
@@ -214,6 +217,7 @@ fn verdict<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt::
     let expectation = match &report.expected {
         None => String::new(),
         Some(_) if is_expected => ", as expected".to_owned(),
+        Some(_) if !report.never.is_empty() => words::but_never(&report.never),
         Some(kinds) if kinds.is_empty() => ", but nothing wrong was expected".to_owned(),
         Some(kinds) => format!(", but expected: {}", words::kinds(kinds)),
     };

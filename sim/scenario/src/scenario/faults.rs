@@ -110,7 +110,8 @@ impl Scenario {
     ///
     /// The random faults have their own stream of random numbers. They depend only on the seed, the
     /// nodes' names, the duration, the lock and the settings of the draw. Focused faults depend on the
-    /// timeouts of the servers and on the time at which the buyers start, too. No other change of
+    /// timeouts of the servers and on the time at which the buyers start, too. If more than five buyers
+    /// empty the shop early, the faults also depend on the stock and on the buyers' times. No other change of
     /// the scenario changes them.
     pub fn plan(&self, seed: u64) -> Plan {
         let mut plan = self.written_plan();
@@ -159,6 +160,7 @@ impl Scenario {
             duration: self.current_duration(),
             ttl,
             grain: Duration::from_millis(1),
+            rush: self.rush(),
         }
     }
 
@@ -198,7 +200,11 @@ impl Scenario {
         let random = self.random_faults.as_ref()?;
         let (key, targets, possible) = match random.on {
             Some(on) => ("random_faults.on", on.as_str(), self.stage().kinds_on(on)),
-            None => ("random_faults.kinds", "a node of this scenario", self.stage().kinds()),
+            None => (
+                "random_faults.kinds",
+                "a node of this scenario",
+                self.stage().possible_kinds().collect(),
+            ),
         };
         let others = random.kinds.iter().filter(|kind| !possible.contains(kind));
         let others: Vec<String> = others.map(|kind| format!("`{kind}`")).collect();

@@ -5,6 +5,7 @@ mod build;
 mod diagnostic;
 mod duration;
 mod endless;
+mod expectation;
 mod faults;
 mod file;
 mod first;
@@ -20,6 +21,7 @@ mod reference;
 mod release;
 mod render;
 mod room;
+mod rush;
 mod short_work;
 mod std_clock;
 mod systems;
@@ -112,6 +114,8 @@ pub struct Scenario {
     pub invariants: Vec<Invariant>,
     /// The exact kinds of violations that a run must show. `None` sets no expectation.
     pub expect: Option<BTreeSet<ViolationKind>>,
+    /// See [`Scenario::never`].
+    never: BTreeSet<ViolationKind>,
     /// Tasks for students, in order. `fencepost lab` shows them.
     pub tasks: Vec<Task>,
 }
@@ -200,6 +204,7 @@ impl Default for Scenario {
             judges_undersell: false,
             invariants: Vec::new(),
             expect: None,
+            never: BTreeSet::new(),
             tasks: Vec::new(),
         }
     }
@@ -349,8 +354,7 @@ impl Scenario {
         settings.invariants = self.invariants.clone();
         settings.judges_tokens = self.judges_tokens();
         let of_tasks = self.tasks.iter().flat_map(|it| it.shows.iter().chain(&it.avoids));
-        let named = self.expect.iter().flatten().chain(of_tasks);
-        let names = |kind| named.clone().any(|it| *it == kind);
+        let names = |kind| self.expectation_names(kind) || of_tasks.clone().any(|it| *it == kind);
         settings.judges_lost_lock = self.judges_lost_lock || names(ViolationKind::LostLock);
         settings.judges_undersell = self.judges_undersell || names(ViolationKind::Undersell);
         settings
@@ -358,10 +362,9 @@ impl Scenario {
 
     /// A token that the real library does not hand out counts only if the scenario relies on it.
     fn judges_tokens(&self) -> bool {
-        let mut expected = self.expect.iter().flatten();
         !self.lock.adds_tokens()
             || self.shop.fencing != Fencing::Off
-            || expected.any(|kind| *kind == ViolationKind::TokenRegression)
+            || self.expectation_names(ViolationKind::TokenRegression)
     }
 
     /// Returns the scenario such that the judge looks for this kind of violation.
