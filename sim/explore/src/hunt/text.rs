@@ -200,13 +200,15 @@ fn verdict<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt::
     if let Some(why) = report.untested() {
         return untested(why, painter, report);
     }
-    let mut found = match words::kinds(report.violations_by_kind.keys()) {
-        none if none.is_empty() && report.evidence.is_some_and(|it| it.seeds_with_missing > 0) => {
-            fencepost_timeline::evidence::MISSING.to_owned()
+    let missing = report.evidence.and_then(fencepost_timeline::evidence::missing_items_in);
+    let so_far = if report.is_complete() { "" } else { " so far" };
+    let mut found = match (words::kinds(report.violations_by_kind.keys()), missing) {
+        (none, Some(items)) if none.is_empty() => {
+            format!("nothing was oversold{so_far}, but {items}")
         }
-        none if none.is_empty() && !report.is_complete() => "nothing was wrong so far".to_owned(),
-        none if none.is_empty() => "nothing was wrong".to_owned(),
-        kinds => report.with_news(&format!("found: {kinds}")),
+        (none, None) if none.is_empty() => format!("nothing was wrong{so_far}"),
+        (kinds, Some(items)) => format!("{items}; found: {kinds}"),
+        (kinds, None) => report.with_news(&format!("found: {kinds}")),
     };
     if report.failed_seeds > 0 {
         write!(found, ", and {} failed", count(report.failed_seeds, "seed", "seeds"))?;
