@@ -178,7 +178,8 @@ pub mod own {
     #[doc = include_str!("doc/own_worker.md")]
     pub use fencepost_scenario::own::worker;
     pub use fencepost_scenario::own::{
-        Bytes, NoSuchNode, Node, NotConnected, OwnRecipe, OwnServers, recipe,
+        Bytes, NoSuchNode, Node, NotConnected, OwnRecipe, OwnServers, Result, TransactionError,
+        recipe,
     };
 
     pub mod machine {

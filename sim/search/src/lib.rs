@@ -23,6 +23,7 @@
 //! strategy/  the order of the attempts: for a margin, a case, and the sum of the user's limits
 //! search     puts these together
 //! anytime    the moments for one fault that a user has written
+//! sale       the moments and the faults for a user's own sale
 //! words      sizes and results, as an answer has them
 //! ```
 
@@ -36,6 +37,7 @@ mod ending;
 mod memory;
 mod moments;
 mod place;
+pub mod sale;
 mod search;
 mod spot;
 mod strategy;

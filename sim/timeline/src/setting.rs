@@ -9,6 +9,11 @@ use crate::words;
 /// Returns a line such as
 /// `lock set-nx on redis, lease 10s, fencing off; 1 piece for 2 buyers; seed 7`.
 pub fn setting(scenario: &Scenario, seed: u64) -> String {
+    if scenario.is_own_sale() {
+        let clients = words::count(u64::from(scenario.shop.buyers), "client", "clients");
+        let on = scenario.backend.as_ref().map(|it| format!(" on {}", it.as_str()));
+        return format!("your own requests of {clients}{}; seed {seed}", on.unwrap_or_default());
+    }
     let fencing = match scenario.shop.fencing {
         _ if scenario.store_has_version() => "a version column",
         _ if scenario.store_issues_tokens() => "tokens from the store",

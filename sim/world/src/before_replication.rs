@@ -42,16 +42,23 @@ impl Running {
         } else if self.injector.waits()
             && let Some(event) = event_begun_by(history, record)
         {
-            let is_replica = |it: &NodeId| {
-                *it != node && matches!(history.role(*it), Some(Role::Server | Role::Replica))
-            };
-            let replicas = (0..history.nodes.len() as u16).map(NodeId).filter(is_replica);
-            let links = Vec::from_iter(replicas.map(|to| LinkId { from: node, to }));
-            for (id, after) in self.injector.on_note(history, cause, node, event) {
-                links.iter().for_each(|link| self.network.cut(*link, id));
-                self.injector.faults[id.0 as usize].replication.clone_from(&links);
-                self.kernel.queue.push(now + AT_THE_LATEST + after, Upcoming::FaultBegins(id));
-            }
+            let pulled = self.injector.on_note(history, cause, node, event);
+            self.hold_replication(node, pulled);
+        }
+    }
+
+    /// Cuts the links from a master to the other servers for these faults, each of which has its delay.
+    pub(super) fn hold_replication(&mut self, master: NodeId, pulled: Vec<(FaultId, Duration)>) {
+        let (history, now) = (&self.kernel.history, self.kernel.now);
+        let is_replica = |it: &NodeId| {
+            *it != master && matches!(history.role(*it), Some(Role::Server | Role::Replica))
+        };
+        let replicas = (0..history.nodes.len() as u16).map(NodeId).filter(is_replica);
+        let links = Vec::from_iter(replicas.map(|to| LinkId { from: master, to }));
+        for (id, after) in pulled {
+            links.iter().for_each(|link| self.network.cut(*link, id));
+            self.injector.faults[id.0 as usize].replication.clone_from(&links);
+            self.kernel.queue.push(now + AT_THE_LATEST + after, Upcoming::FaultBegins(id));
         }
     }
 

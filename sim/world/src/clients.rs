@@ -9,6 +9,7 @@ use super::injector::links;
 use super::master::master;
 use super::role::Role;
 use super::running::Running;
+use super::sale::TEST_NODE;
 
 impl Running {
     /// Puts the nodes into a fault that names them by what they do. Returns false if there is no such
@@ -33,7 +34,9 @@ impl Running {
             .action
             .renamed(|name| find(name).map_or(name, |it| history.name(it)).to_owned());
         if action.nodes().contains(&REST) && by_name(REST).is_none() {
-            let rest = all().filter(|it| history.role(it.0) != Some(Role::Store)).map(|it| it.1);
+            let is_test = |name| history.is_own_sale() && name == TEST_NODE;
+            let rest = all().filter(|it| history.role(it.0) != Some(Role::Store) && !is_test(it.1));
+            let rest = rest.map(|it| it.1);
             let Some(whole) = action.with_rest(&Vec::from_iter(rest)) else { return false };
             action = whole;
         }

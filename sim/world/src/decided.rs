@@ -37,6 +37,9 @@ impl World {
 impl Running {
     /// Returns whether nothing that happens until `end` can change the verdict.
     pub(super) fn is_decided(&mut self, now: SimTime, end: SimTime) -> bool {
+        if self.has_test_ended() {
+            return true;
+        }
         self.next_look = now + INTERVAL;
         if now == SimTime::ZERO || !self.nodes.iter().filter(|node| !node.listens).all(is_finished)
         {

@@ -29,7 +29,6 @@ use madsim::time::TimeHandle;
 use send_wrapper::SendWrapper;
 use tracing::{Instrument as _, Span};
 
-use super::RunError;
 use super::clock::NodeClock;
 use super::history::{Event, RecordId};
 use super::limits::LimitReached;
@@ -93,12 +92,12 @@ pub struct ForeignBody {
     hosted: Option<Rc<RefCell<Hosted>>>,
 }
 
-impl ForeignBody {
-    /// Returns a process that has not started yet. This fails only in a build without madsim.
-    pub fn new(name: &str, spawn: ForeignSpawn) -> Result<Self, RunError> {
-        Ok(Self { spawn, name: name.to_owned(), madsim_node: None, hosted: None })
-    }
+/// Returns a process that has not started yet.
+pub fn body(name: &str, spawn: ForeignSpawn) -> Body {
+    Body::Foreign(ForeignBody { spawn, name: name.to_owned(), madsim_node: None, hosted: None })
+}
 
+impl ForeignBody {
     /// Starts the process on a madsim node of its own. Returns the state machine that gives it its
     /// inputs.
     pub fn start(
@@ -287,6 +286,9 @@ impl Running {
     async fn run_beside_tasks(&mut self, steps: &mut Steps<'_>) -> Result<(), LimitReached> {
         let limit = SimTime::after(steps.limit);
         loop {
+            if self.has_test_ended() {
+                return Ok(());
+            }
             let next = self.next_at();
             // The loop does not wake at the end of a step, because each poll changes madsim's random numbers.
             let has_knocked = self.gate.clone().wait_until(next.min(limit)).await;

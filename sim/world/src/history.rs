@@ -211,6 +211,7 @@ pub struct History {
     pub(crate) store_issues_tokens: bool,
     pub(crate) store_has_version: bool,
     pub(crate) redis_stock: Option<RedisStock>,
+    pub(crate) is_own_sale: bool,
     /// The end of the run, which can be after the last record.
     ended: SimTime,
     /// For each fault, when the last operation that it slowed is done.
@@ -323,6 +324,12 @@ impl History {
     #[doc(hidden)]
     pub const fn has_versions(&self) -> bool {
         self.store_has_version
+    }
+
+    /// Whether the clients run a user's own requests, see [`sale`](crate::sale).
+    #[doc(hidden)]
+    pub const fn is_own_sale(&self) -> bool {
+        self.is_own_sale
     }
 
     /// Returns the stock of the run, if Redis has it.

@@ -117,6 +117,8 @@ pub struct Injector {
     pub first_master: Option<NodeId>,
     /// Whether a fault has one of [`REPLICATION_EVENTS`].
     pub watches_replication: bool,
+    /// Whether no fault may begin yet, because the setup of a user's sale has not ended.
+    pub is_held: bool,
     /// How many triggers are still to be pulled.
     waiting: usize,
 }
@@ -129,7 +131,7 @@ impl Injector {
         let watches_replication = plan.iter().any(
             |it| matches!(&it.start, Start::When(it) if REPLICATION_EVENTS.contains(&&*it.event)),
         );
-        Ok(Self { faults, first_master: None, watches_replication, waiting })
+        Ok(Self { faults, first_master: None, watches_replication, is_held: false, waiting })
     }
 
     /// Returns the faults that begin at a fixed time.
@@ -143,7 +145,7 @@ impl Injector {
     /// Returns whether some trigger still waits.
     #[inline]
     pub fn waits(&self) -> bool {
-        self.waiting > 0
+        self.waiting > 0 && !self.is_held
     }
 
     /// Tells the triggers that a node writes a note of that kind, which the history does not have yet.
@@ -197,6 +199,13 @@ impl Injector {
 }
 
 impl Armed {
+    /// Returns the delay of the fault, if it holds back a write of this client from the replicas and has not begun.
+    pub fn waits_for_end_of(&self, client: NodeId) -> Option<Duration> {
+        let Start::When(trigger) = &self.fault.start else { return None };
+        let is_pulled = !self.replication.is_empty() && self.pulled_by?.0 == client;
+        (is_pulled && self.began_at.is_none()).then_some(trigger.after)
+    }
+
     /// Returns the node under which the history records the fault.
     pub fn place(&self) -> NodeId {
         self.nodes.first().copied().unwrap_or(NodeId(0))

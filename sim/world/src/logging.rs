@@ -10,6 +10,7 @@ use tracing::{Dispatch, Span, dispatcher, info, info_span};
 
 use super::history::{History, TARGET};
 use super::judge::Verdict;
+use super::sale::events::REQUEST_FAILS;
 use super::time::SimTime;
 
 pub(crate) fn run_span(seed: u64) -> Span {
@@ -25,7 +26,7 @@ pub(crate) fn fault(at: SimTime, node: &str, fault: &Fault, what: &str) {
     info!(target: TARGET, sim_time = %at, fault = fault.action.to_string(), "{what}");
 }
 
-/// Reports a note if it is a grant or a refusal.
+/// Reports a note if it is a grant or a refusal. In a user's own sale, these are failed requests and promotions.
 pub(crate) fn note(history: &History, at: SimTime, node: &str, note: &Note) {
     match note {
         Note::Acquired { lock, token, .. } => {
@@ -35,6 +36,14 @@ pub(crate) fn note(history: &History, at: SimTime, node: &str, note: &Note) {
         Note::Fenced { from, token, mark, .. } => {
             let (_node, from) = (node_span(node).entered(), history.name(*from));
             info!(target: TARGET, sim_time = %at, from, token, newest = mark, "request refused");
+        }
+        Note::Event { event: REQUEST_FAILS, detail } => {
+            let _node = node_span(node).entered();
+            info!(target: TARGET, sim_time = %at, error = detail, "request failed");
+        }
+        Note::Promoted if history.is_own_sale() => {
+            let _node = node_span(node).entered();
+            info!(target: TARGET, sim_time = %at, "promoted to master");
         }
         _ => {}
     }

@@ -1,6 +1,7 @@
 //! Finds the server that a fault names as [`MASTER`](fencepost_faults::MASTER).
 
 use fencepost_core::machine::NodeId;
+use fencepost_core::message::Message;
 use fencepost_core::note::{Name, Note};
 use fencepost_core::wire::postgresql::STANDBY_PROMOTED;
 
@@ -11,6 +12,7 @@ use super::role::Role;
 /// Returns the server that granted a lock last, or the one that has replaced it since. `first` has the
 /// lock when the run begins.
 pub fn master(history: &History, first: NodeId) -> NodeId {
+    let first = last_writer(history).unwrap_or(first);
     let place = |node: NodeId| usize::from(node.0);
     // A cluster has several masters. Only a replica of the lock's master can replace it.
     let mut shards: Vec<usize> = (0..history.nodes.len()).collect();
@@ -46,6 +48,17 @@ pub fn master(history: &History, first: NodeId) -> NodeId {
         }
     }
     master
+}
+
+/// Returns the Redis that has last replicated a write of a user's own sale. In a cluster, nothing else tells its shard.
+fn last_writer(history: &History) -> Option<NodeId> {
+    let messages = if history.is_own_sale() { history.messages() } else { &[] };
+    let mut streams = messages.iter().filter(|it| matches!(it.message, Message::RedisStream(_)));
+    let is_of_user = |record: &Record| {
+        let sender = history.brought_by(record).map(|it| history.message(it).from);
+        matches!(sender.and_then(|it| history.role(it)), Some(Role::Client | Role::Other))
+    };
+    streams.rfind(|it| history.record(it.sent).is_some_and(is_of_user)).map(|it| it.from)
 }
 
 pub fn is_asked_by_client(history: &History, record: &Record) -> bool {

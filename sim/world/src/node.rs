@@ -25,6 +25,7 @@ pub enum Body {
     /// A state machine that the loop runs itself.
     Machine(Spawn),
     /// Async code on madsim's executor.
+    #[cfg_attr(not(madsim), expect(dead_code, reason = "only `foreign.rs` makes one"))]
     Foreign(ForeignBody),
 }
 

@@ -60,6 +60,7 @@ impl World {
     #[doc(hidden)]
     pub fn run_until_panic(self, duration: Duration) -> Result<(Run, Option<Panic>), RunError> {
         self.limits.check_duration(duration)?;
+        let duration = self.longest(duration);
         let mut running = self.start()?;
         let run = || foreign::run(&mut running, &mut Steps::one(duration));
         let (lasted, panic) = match catch_unwind(AssertUnwindSafe(run)) {

@@ -89,7 +89,7 @@ impl Running {
     }
 
     /// Whether a node is none of the lock's servers.
-    fn is_outside(&self, node: NodeId) -> bool {
+    pub(super) fn is_outside(&self, node: NodeId) -> bool {
         matches!(self.kernel.history.role(node), Some(Role::Client | Role::Store))
     }
 

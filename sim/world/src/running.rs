@@ -22,6 +22,7 @@ use super::network::{HostState, Network};
 use super::node::{Body, Node, Pending};
 use super::queue::Upcoming;
 use super::rest::Rest;
+use super::sale::Sale;
 use super::streams::Purpose;
 use super::time::SimTime;
 
@@ -46,6 +47,7 @@ pub(super) struct Running {
     pub idle: Idle,
     /// Only a replay collects these.
     pub details: Option<Vec<(RecordId, Detail)>>,
+    pub sale: Option<Sale>,
 }
 
 impl Running {
@@ -118,6 +120,7 @@ impl Running {
 
     /// Ends a run that has lasted for this time.
     pub fn close(mut self, duration: Duration) -> Run {
+        let duration = self.sale.and_then(|it| it.ended).map_or(duration, SimTime::elapsed);
         self.kernel.history.close(SimTime::after(duration));
         Run {
             seed: self.seed,
@@ -194,6 +197,9 @@ impl Running {
             self.kernel.queue.push_in_turn(at, turn, alarm);
         }
         if let Some((timer, turn)) = rings {
+            if self.sale.is_some() {
+                self.report_condition(id);
+            }
             self.give(id, Pending::Timer { timer, turn });
         }
     }
@@ -319,11 +325,14 @@ impl Running {
     /// the history makes the processor wait for its single fields to be written.
     #[inline(never)]
     fn carry_out_one(&mut self, id: NodeId, cause: &mut Option<RecordId>, effect: Effect) {
-        let Self { kernel, network, injector, nodes, .. } = self;
+        let Self { kernel, network, injector, nodes, sale, .. } = self;
         let node = &mut nodes[usize::from(id.0)];
         match effect {
             Effect::Connect { connection, peer } => {
                 network.connect(kernel, *cause, id, connection, peer);
+            }
+            Effect::Send { connection, message } if sale.is_some() => {
+                self.send_in_sale(id, *cause, connection, message);
             }
             Effect::Send { connection, message } => {
                 network.send(kernel, *cause, id, connection, message);
@@ -361,7 +370,9 @@ impl Running {
                     }
                 }
                 kernel.history.push_note(kernel.now, *cause, id, note);
-                if injector.watches_replication {
+                if sale.is_some() {
+                    self.follow_sale(id);
+                } else if injector.watches_replication {
                     self.watch_for_replication(id, *cause);
                 }
             }

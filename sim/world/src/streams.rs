@@ -12,6 +12,8 @@ pub enum Purpose {
     Uptime = 3,
     /// The random faults.
     Faults = 4,
+    /// The random numbers of one request in a user's own sale.
+    Request = 5,
 }
 
 impl Purpose {

@@ -1,5 +1,5 @@
-//! Replaces `foreign.rs` in a build without `--cfg madsim`. There is no simulated clock for a
-//! user's async code, so a world with such a process does not run.
+//! Replaces `foreign.rs` in a build without `--cfg madsim`. A user's async code then runs on the
+//! world's own executor, as the built-in locks do. So it can wait only through its [`Host`].
 
 use std::cell::Cell;
 use std::convert::Infallible;
@@ -8,14 +8,15 @@ use std::pin::Pin;
 use std::rc::Rc;
 use std::time::Duration;
 
-use fencepost_core::machine::{Boot, Machine, NodeId};
-use fencepost_core::process::Host;
+use fencepost_core::machine::{Boot, Context, Input, Machine, NodeId};
+use fencepost_core::process::{Host, Process};
+use tracing::Span;
 
-use super::RunError;
 use super::clock::NodeClock;
 use super::history::RecordId;
 use super::limits::LimitReached;
 use super::logging;
+use super::node::Body;
 use super::own_code::Steps;
 use super::running::Running;
 
@@ -38,14 +39,25 @@ pub const fn why_no_threads() -> Option<&'static str> {
     None
 }
 
-/// An async process, which cannot exist in this build.
+/// Returns a process that has not started yet.
+pub fn body(name: &str, mut spawn: ForeignSpawn) -> Body {
+    let name = name.to_owned();
+    super::boxed(move |boot| Logged(Process::new(boot, &mut spawn), logging::node_span(&name)))
+}
+
+/// A process whose own events of `tracing` are in the span of its node.
+struct Logged(Process, Span);
+
+impl Machine for Logged {
+    fn handle(&mut self, input: Input<'_>, context: &mut Context<'_>) {
+        self.1.in_scope(|| self.0.handle(input, context));
+    }
+}
+
+/// A process on madsim's executor, which cannot exist in this build.
 pub struct ForeignBody(Infallible);
 
 impl ForeignBody {
-    pub fn new(_: &str, _: ForeignSpawn) -> Result<Self, RunError> {
-        Err(RunError::NeedsMadsim)
-    }
-
     pub fn start(&mut self, _: Boot, _: Rc<Cell<NodeClock>>, _: Rc<Gate>) -> Box<dyn Machine> {
         match self.0 {}
     }

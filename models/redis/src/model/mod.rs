@@ -30,6 +30,7 @@ pub mod address;
 mod channels;
 pub mod client;
 pub mod cluster;
+pub mod command_facts;
 mod commands;
 pub mod engine;
 mod events;

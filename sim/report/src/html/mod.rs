@@ -146,7 +146,8 @@ pub fn page(shown: &Shown<'_>) -> String {
 
 /// Returns the diagram of a run. Below a failure stands the same seed with a defence that works.
 fn diagrams(scenario: &Scenario, outcome: &Outcome) -> Markup {
-    let has_failed = !outcome.verdict.violations.is_empty();
+    // The defences are settings of the built-in shop.
+    let has_failed = !outcome.verdict.violations.is_empty() && !scenario.is_own_sale();
     html! {
         figure class="steps-over-time" { (Diagram::of(scenario, outcome).without_headline()) }
         @match has_failed.then(|| Defence::of(scenario, outcome)) {

@@ -7,7 +7,7 @@ use fencepost_scenario::scenario::{Outcome, Scenario};
 use fencepost_timeline::describe::Weight;
 use fencepost_timeline::evidence::{level_of, untested_by};
 use fencepost_timeline::setting::setting;
-use fencepost_timeline::text::waits_lines;
+use fencepost_timeline::text::{requests_line, waits_lines};
 use fencepost_timeline::words;
 use fencepost_world::SimTime;
 use fencepost_world::history::RecordId;
@@ -215,7 +215,11 @@ fn facts(scenario: &Scenario, outcome: &Outcome, replay: Option<&str>) -> Markup
         ul class="facts" {
             li { "digest " code { (outcome.run.history.digest()) } }
             li { (words::count(outcome.run.faults.len() as u64, "fault", "faults")) ", " (fired) " fired" }
-            li { "stock " (verdict.books.initial) ", left " (verdict.books.remaining) ", sold " (verdict.books.sold) ", refused " (verdict.books.fenced_off) }
+            @if scenario.is_own_sale() {
+                li { "requests: " (requests_line(outcome)) }
+            } @else {
+                li { "stock " (verdict.books.initial) ", left " (verdict.books.remaining) ", sold " (verdict.books.sold) ", refused " (verdict.books.fenced_off) }
+            }
             @for (number, line) in waits_lines(outcome).iter().enumerate() {
                 li { @if number == 0 { "waits: " } (line) }
             }

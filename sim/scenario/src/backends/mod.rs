@@ -193,7 +193,7 @@ impl Backend {
         }
     }
 
-    const fn redis_mut(&mut self) -> Option<&mut RedisSettings> {
+    pub(crate) const fn redis_mut(&mut self) -> Option<&mut RedisSettings> {
         match self {
             Self::Redis(settings) => Some(settings),
             Self::RedisSentinel(group) => Some(&mut group.redis),

@@ -2,9 +2,11 @@
 //! recipes.
 
 mod node;
+pub(crate) mod panics;
 mod recipe;
 #[cfg(feature = "redis")]
 pub mod redis;
+pub mod sale;
 mod servers;
 #[cfg(madsim)]
 #[cfg(test)]
@@ -25,5 +27,6 @@ pub use fencepost_redis::model::resp::Reply;
 
 pub use self::node::{NoSuchNode, Node, NotConnected};
 pub use self::recipe::{OwnRecipe, recipe, worker};
+pub use self::sale::{Result, TransactionError};
 pub(crate) use self::servers::OwnServer;
 pub use self::servers::OwnServers;

@@ -5,13 +5,13 @@ use std::rc::Rc;
 use fencepost_core::machine::{CloseReason, NodeId};
 use fencepost_core::process::{Connection, Host};
 
+use super::sale::Pool;
 use crate::backends::Version;
 
-/// The node that a client of the lock runs on. A clone is cheap.
+/// The node that your own code runs on. A clone is cheap.
 ///
 /// ```
 /// # use fencepost_scenario as fencepost;
-/// # if cfg!(not(madsim)) { return; } // a user's own async code needs the cfg
 /// use std::time::Duration;
 /// use fencepost::own::{Message, Node, Note, NotConnected, OwnLock, ReleaseOutcome, Reply, recipe};
 /// use fencepost::scenario::Scenario;
@@ -60,6 +60,8 @@ pub struct Node {
     pub(super) servers: Rc<[NodeId]>,
     /// The release that these servers run.
     pub(super) version: Option<Version>,
+    /// Only the nodes of a user's own sale have one.
+    pub(super) pool: Option<Rc<Pool>>,
 }
 
 /// The error for a name that no node has.
@@ -92,7 +94,11 @@ impl Node {
         servers: Rc<[NodeId]>,
         version: Option<Version>,
     ) -> Self {
-        Self { host, names, servers, version }
+        Self { host, names, servers, version, pool: None }
+    }
+
+    pub(super) fn in_sale(self, pool: Pool) -> Self {
+        Self { pool: Some(Rc::new(pool)), ..self }
     }
 
     /// Returns the node's host: its clocks, sockets and random numbers.

@@ -1,5 +1,6 @@
 //! Connections to the simulated Redis for code that uses the `redis` crate.
 
+mod cluster;
 mod manager;
 #[cfg(madsim)]
 #[cfg(test)]
@@ -25,6 +26,7 @@ use fencepost_redis::model::resp::{CommandDecoder, Reply};
 use send_wrapper::SendWrapper;
 
 pub use self::manager::ConnectionManager;
+pub(crate) use self::manager::Connections;
 use super::{Host, Node};
 
 /// A connection to one server. All clones share it, and answers arrive in the order of the

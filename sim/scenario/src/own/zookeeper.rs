@@ -16,7 +16,20 @@ impl super::Node {
     ///
     /// The client has the requests, the watches and the connection states of Java's client. See
     /// [`own::zookeeper`](self) for a lock that uses it.
-    pub fn zookeeper(&self, session_timeout: std::time::Duration) -> ZooKeeper {
+    ///
+    /// In your own sale, the requests of a client share one session, until it expires or is closed.
+    pub fn zookeeper(&self, session_timeout: Duration) -> ZooKeeper {
+        let Some(pool) = &self.pool else { return self.new_session(session_timeout) };
+        let mut kept = pool.zookeeper.borrow_mut();
+        let is_alive = |it: &ZooKeeper| it.state() != KeeperState::Expired;
+        kept.get(&session_timeout).cloned().filter(is_alive).unwrap_or_else(|| {
+            let new = self.new_session(session_timeout);
+            kept.insert(session_timeout, new.clone());
+            new
+        })
+    }
+
+    fn new_session(&self, session_timeout: Duration) -> ZooKeeper {
         let servers = self.servers.to_vec();
         let settings = client::ClientSettings { servers, session_timeout };
         let release = match self.version {

@@ -1,10 +1,10 @@
 //! Builds a world from a scenario and a seed, runs the world and judges the run.
 
-use std::any::Any;
 use std::cell::RefCell;
 use std::num::NonZeroU64;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::rc::Rc;
+use std::sync::Arc;
 use std::time::Duration;
 
 use fencepost_core::machine::NodeId;
@@ -23,7 +23,7 @@ use super::{
     Backend, Fencing, LinkSettings, Outcome, Recipe, Scenario, Shop, StockPlace, TokenFrom,
 };
 use crate::judge::{Level, Verdict, Violation, ViolationKind, judge};
-use crate::own::{Node, OwnRecipe};
+use crate::own::{Node, OwnRecipe, panics};
 use crate::quiet;
 use crate::world::history::{History, RecordId};
 use crate::world::replay::Replay;
@@ -76,6 +76,12 @@ pub enum Failure {
         /// The reason why the name is not allowed.
         reason: &'static str,
     },
+    /// The user's own sale lacks a part, or has a setting that it would ignore.
+    #[error("your own sale cannot run: {reason}")]
+    OwnSale { reason: &'static str },
+    /// The code of [`Scenario::with_setup`] has returned an error.
+    #[error("the setup fails: {error}")]
+    Setup { error: String },
     /// The world did not run to its end.
     #[error(transparent)]
     Run(#[from] RunError),
@@ -179,13 +185,13 @@ impl Scenario {
             let (world, plan) = self.world(seed)?;
             let (ran, place) = quiet::quietly(|| world.run_until_panic(self.current_duration()));
             let (run, panic) = ran?;
+            self.check_setup(&run)?;
             let mut verdict = self.verdict_on(&run);
             if let Some(panic) = panic {
-                let (message, records) = (message_of(panic.as_ref()), run.history.records());
-                // No fault is the cause of this panic.
-                if message.ends_with(REAL_TOKIO.trim_end()) {
-                    return Err(Failure::Panicked { seed, message });
+                if panics::is_of_tokio(panic.as_ref()) {
+                    return Err(panics::failure(seed, panic.as_ref()));
                 }
+                let (message, records) = (panics::message(panic.as_ref()), run.history.records());
                 let detail =
                     format!("{}: {message}", place.as_deref().unwrap_or("an unknown place"));
                 let last = RecordId(records.len().saturating_sub(1) as u32);
@@ -204,16 +210,21 @@ impl Scenario {
         if self.judges_beside_endless_faults() {
             settings.endless = self.endless_faults(run).unwrap_or_default();
         }
-        judge(&run.history, &settings)
+        let mut verdict = judge(&run.history, &settings);
+        // These are about the built-in shop and its lock.
+        verdict.unjudged.retain(|_| !self.is_own_sale());
+        verdict
     }
 
     fn outcome(&self, plan: Plan, run: Run, verdict: Verdict) -> Outcome {
         logging::violations(run.seed, &verdict);
-        Outcome { plan, declared: self.faults.len(), ..Outcome::of(run, verdict) }
+        let sale = self.is_own_sale().then(|| Arc::new(AssertUnwindSafe(self.clone())));
+        Outcome { plan, declared: self.faults.len(), sale, ..Outcome::of(run, verdict) }
     }
 
     fn judged(&self, (world, plan): (World, Plan)) -> Result<Outcome, Failure> {
         let run = world.run(self.current_duration())?;
+        self.check_setup(&run)?;
         let verdict = self.verdict_on(&run);
         Ok(self.outcome(plan, run, verdict))
     }
@@ -311,9 +322,8 @@ impl Scenario {
         if let Some(advice) = why_no_threads() {
             return Err(Failure::Panicked { seed, message: advice.to_owned() });
         }
-        quiet::apart(|| or_panicked(seed, attempt)).unwrap_or_else(|panic| {
-            Err(Failure::Panicked { seed, message: message_of(panic.as_ref()) })
-        })
+        quiet::apart(|| or_panicked(seed, attempt))
+            .unwrap_or_else(|panic| Err(panics::failure(seed, panic.as_ref())))
     }
 
     /// Whether the scenario contains a user's own code.
@@ -322,6 +332,7 @@ impl Scenario {
         matches!(self.lock, Recipe::Own(_))
             || matches!(self.backend, Some(Backend::Own(_)))
             || !self.invariants.is_empty()
+            || self.is_own_sale()
     }
 
     /// Whether a run shows exactly the violations that the scenario expects. A scenario without an
@@ -334,19 +345,10 @@ impl Scenario {
     pub(super) fn world(&self, seed: u64) -> Result<(World, Plan), Failure> {
         self.check()?;
         let mut world = World::new(seed, self.network.latency);
-        let shop = self.add_shop(&mut world);
-        let servers = self.add_servers(&mut world);
-        for (name, client) in self.clients(shop, servers.as_ref()) {
-            // A recipe that needs servers fits a backend with some alone.
-            let nobody = || Servers { nodes: Vec::new(), details: Rc::new(()) };
-            let servers = servers.clone().unwrap_or_else(nobody);
-            if let Recipe::Own(own) = &self.lock {
-                self.add_own(&mut world, &name, own.clone(), &client, servers.nodes.into());
-                continue;
-            }
-            let lock = self.lock.clone();
-            world.add_client(&name, move |boot| lock.start(boot, &client, &servers));
-        }
+        let servers = match &self.sale {
+            Some(sale) => self.add_sale(sale, &mut world, seed),
+            None => self.add_buyers(&mut world),
+        };
         if let Some(load) = &self.load {
             let takes_load = self.backend.as_ref().is_some_and(Backend::takes_load);
             let servers = servers.as_ref().filter(|_| takes_load);
@@ -374,6 +376,24 @@ impl Scenario {
         world.inject(plan.clone());
         world.set_limits(self.limits);
         Ok((world, plan))
+    }
+
+    /// Adds the stores, the servers and the built-in buyers.
+    fn add_buyers(&self, world: &mut World) -> Option<Servers> {
+        let shop = self.add_shop(world);
+        let servers = self.add_servers(world);
+        for (name, client) in self.clients(shop, servers.as_ref()) {
+            // A recipe that needs servers fits a backend with some alone.
+            let nobody = || Servers { nodes: Vec::new(), details: Rc::new(()) };
+            let servers = servers.clone().unwrap_or_else(nobody);
+            if let Recipe::Own(own) = &self.lock {
+                self.add_own(world, &name, own.clone(), &client, servers.nodes.into());
+                continue;
+            }
+            let lock = self.lock.clone();
+            world.add_client(&name, move |boot| lock.start(boot, &client, &servers));
+        }
+        servers
     }
 
     /// The nodes that the buyers are on. On [`Backend::Memory`] the first buyer is on the first node,
@@ -405,7 +425,7 @@ impl Scenario {
         self.client_names().into_iter().zip((0..).map(client)).collect()
     }
 
-    /// Adds a buyer whose lock is a user's own code. It runs on madsim's executor, outside of the event loop.
+    /// Adds a buyer whose lock is a user's own code.
     fn add_own(
         &self,
         world: &mut World,
@@ -479,6 +499,7 @@ impl Scenario {
 
     /// Whether the parts fit together.
     fn check(&self) -> Result<(), Failure> {
+        self.check_sale()?;
         let buyers = self.shop.buyers;
         if !(1..=Shop::MAX_BUYERS).contains(&buyers) {
             return Err(Failure::Buyers { buyers });
@@ -521,20 +542,6 @@ impl Scenario {
 
 /// Turns a panic into a failure. The broken world is never used again.
 fn or_panicked<T>(seed: u64, attempt: impl FnOnce() -> Result<T, Failure>) -> Result<T, Failure> {
-    catch_unwind(AssertUnwindSafe(attempt)).unwrap_or_else(|panic| {
-        Err(Failure::Panicked { seed, message: message_of(panic.as_ref()) })
-    })
+    catch_unwind(AssertUnwindSafe(attempt))
+        .unwrap_or_else(|panic| Err(panics::failure(seed, panic.as_ref())))
 }
-
-fn message_of(panic: &(dyn Any + Send)) -> String {
-    let text = panic.downcast_ref::<&str>().map(|text| (*text).to_owned());
-    let text = text.or_else(|| panic.downcast_ref::<String>().cloned());
-    let text = text.unwrap_or_else(|| "?".to_owned());
-    // tokio panics with these messages outside of its own runtime.
-    let is_real_tokio =
-        text.contains("of a Tokio 1.x runtime") || text.contains("a `task::LocalSet`");
-    if is_real_tokio { format!("{text}\n{}", REAL_TOKIO.trim_end()) } else { text }
-}
-
-/// The help for a lock that calls the real tokio.
-const REAL_TOKIO: &str = include_str!("../own/real_tokio.txt");

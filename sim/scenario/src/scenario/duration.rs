@@ -80,6 +80,9 @@ impl Scenario {
 
     /// Returns the time for the faults in a row, a new master, two leases, and a turn of each buyer.
     fn needed_time(&self) -> Duration {
+        if self.is_own_sale() {
+            return self.opens_after().saturating_add(super::own_sale::SELLS_FOR);
+        }
         let lease = self.granted_lease().unwrap_or_default();
         // An old master goes on granting the lock until the servers have settled again.
         let failover =
@@ -131,6 +134,10 @@ impl Scenario {
         short: &Outcome,
         run: &dyn Fn(&Self) -> Result<Outcome, String>,
     ) -> Result<Option<(Self, Outcome)>, String> {
+        // Such a run waits for its faults by itself.
+        if self.is_own_sale() {
+            return Ok(None);
+        }
         let ends = self.ends_of_delays(short);
         let is_near = |end: &Duration| end.saturating_sub(self.duration) <= PATIENCE;
         let felt = self.written_faults_felt_by(short);

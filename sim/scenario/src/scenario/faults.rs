@@ -17,6 +17,7 @@ use fencepost_redis::locks::redis::RedisLockSettings;
 use super::{Backend, Failure, Recipe, Scenario};
 use crate::products::PRODUCTS;
 use crate::world::Purpose;
+use crate::world::sale::events::{COMMAND_SENT, OF_CLIENTS};
 
 impl Scenario {
     /// Returns the scenario with random faults: each seed draws at most `max` faults of these
@@ -69,8 +70,8 @@ impl Scenario {
                 |it: &&Fault| matches!(&it.start, Start::When(it) if events.contains(&&*it.event));
             plan.iter().find(waits)
         };
-        if let Some(fault) =
-            waiting_for(&[UNREPLICATED_DEDUCTION]).filter(|_| self.redis_stock().is_none())
+        if let Some(fault) = waiting_for(&[UNREPLICATED_DEDUCTION])
+            .filter(|_| self.redis_stock().is_none() && !self.is_own_sale())
         {
             return Err(Failure::NoStockInRedis { fault: fault.to_string() });
         }
@@ -88,6 +89,7 @@ impl Scenario {
                 .chain(PRODUCTS.iter().flat_map(|it| it.events))
                 .copied()
                 .chain(REPLICATION_EVENTS)
+                .chain(OF_CLIENTS.into_iter().filter(|_| self.is_own_sale()))
         };
         for fault in plan {
             if let Start::When(trigger) = &fault.start
@@ -116,6 +118,10 @@ impl Scenario {
         if let Some(random) = &self.random_faults {
             let mut choices = Random::new(seed, Purpose::Faults.stream(0, 0));
             plan.extend(random.plan(&mut choices, &self.stage(), || self.focus()));
+        }
+        if self.is_own_sale() {
+            plan[self.faults.len()..].iter_mut().for_each(|it| self.aim_at_write(it));
+            plan.iter_mut().for_each(|it| self.fit_to_sale(it));
         }
         plan
     }
@@ -146,7 +152,7 @@ impl Scenario {
         server_events.extend(backend.map_or(&[][..], Backend::events));
         // A lock without a lease gets faults as long as those for the default lease.
         let ttl = self.lock.lease().unwrap_or(RedisLockSettings::default().ttl);
-        Stage {
+        let stage = Stage {
             store: "store".to_owned(),
             orders: self.orders_name(),
             servers: self.lock_server_names(),
@@ -158,7 +164,8 @@ impl Scenario {
             duration: self.current_duration(),
             ttl,
             grain: Duration::from_millis(1),
-        }
+        };
+        if self.is_own_sale() { self.stage_of_sale(stage) } else { stage }
     }
 
     /// The notes with which the servers grant or free the lock.
@@ -174,6 +181,7 @@ impl Scenario {
         focus.grantors = backend.map(|it| it.grantors(self.key().as_ref())).unwrap_or_default();
         focus.grants = stage.server_events.clone();
         focus.grants.retain(|event| grants.is_empty() || grants.contains(event));
+        focus.grants.retain(|event| !self.is_own_sale() || *event == COMMAND_SENT);
         focus.opens = self.opens_after();
         focus.timeouts = vec![stage.ttl];
         focus.timeouts.extend(backend.and_then(Backend::replaces_after));

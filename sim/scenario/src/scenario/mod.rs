@@ -12,6 +12,7 @@ mod later_pauses;
 mod moved;
 mod network;
 mod outcome;
+mod own_sale;
 mod recovery;
 mod redis_stock;
 mod reference;
@@ -56,8 +57,10 @@ use self::test_notes::TestNotes;
 pub use self::toml::{Section, sections};
 pub use crate::backends::{Backend, Version};
 use crate::judge::{Invariant, JudgeSettings, LockHome, ViolationKind};
+use crate::own::sale::OwnSale;
 pub use crate::products::settings::*;
 pub use crate::recipes::Recipe;
+use crate::world::sale::TEST_NODE;
 use crate::world::{Limits, Role};
 
 /// One scenario. All fields are public: start from [`Scenario::redis`] or another system, and change what differs.
@@ -77,6 +80,8 @@ pub struct Scenario {
     pub duration: Duration,
     length: Length,
     notes: TestNotes,
+    /// The user's own sale, which takes the place of the shop and its lock.
+    sale: Option<OwnSale>,
     /// The servers that keep the lock. `None` for recipes that need no server.
     pub backend: Option<Backend>,
     pub lock: Recipe,
@@ -181,6 +186,7 @@ impl Default for Scenario {
             duration,
             length: Length::given(duration),
             notes: TestNotes::default(),
+            sale: None,
             backend: Some(Backend::Redis(RedisSettings::default())),
             lock: Recipe::SetNx(RedisLockSettings::default()),
             shop: Shop::default(),
@@ -234,7 +240,8 @@ impl Scenario {
     /// Returns the time at which the buyers start.
     pub fn opens_after(&self) -> Duration {
         let settled = || self.backend.as_ref().map(Backend::settles_after).unwrap_or_default();
-        self.shop.opens.unwrap_or_else(settled)
+        let setup = if self.is_own_sale() { own_sale::SETUP_TAKES } else { Duration::ZERO };
+        self.shop.opens.unwrap_or_else(|| settled() + setup)
     }
 
     /// Returns the number of buyers that only read. They are the last ones.
@@ -272,10 +279,10 @@ impl Scenario {
         }
     }
 
-    /// Whether the clients buy. Those of [`worker`](crate::own::worker) do the user's work instead.
+    /// Whether the clients buy. Those of [`worker`](crate::own::worker) and of [`Scenario::with_clients`] do the user's work instead.
     #[doc(hidden)]
     pub const fn uses_shop(&self) -> bool {
-        !matches!(&self.lock, Recipe::Own(own) if !own.buys)
+        !matches!(&self.lock, Recipe::Own(own) if !own.buys) && !self.is_own_sale()
     }
 
     /// Whether the stock is in the lock's database, and not in the store.
@@ -418,7 +425,9 @@ impl Scenario {
         let clients = self.client_names().into_iter().map(|name| (name, Role::Client));
         let load = self.load.as_ref().map(|_| ("load".to_owned(), Role::Other));
         let operator = self.operator().map(|_| ("operator".to_owned(), Role::Other));
-        stores.chain(servers).chain(watchers).chain(clients).chain(load).chain(operator).collect()
+        let test = self.is_own_sale().then(|| (TEST_NODE.to_owned(), Role::Other));
+        let others = test.into_iter().chain(load).chain(operator);
+        stores.chain(servers).chain(watchers).chain(clients).chain(others).collect()
     }
 
     /// Returns the operator that changes the servers during a run, if there is one.
@@ -428,7 +437,7 @@ impl Scenario {
 
     /// The name of the store of the orders, if there is one.
     fn orders_name(&self) -> Option<String> {
-        self.shop.has_order_store().then(|| "orders".to_owned())
+        (self.shop.has_order_store() && !self.is_own_sale()).then(|| "orders".to_owned())
     }
 
     /// The names of the servers that the lock lives on.
@@ -451,6 +460,7 @@ impl Scenario {
         let processes = self.backend.as_ref().and_then(Backend::processes);
         let (kind, number) = match processes {
             Some(processes) => ("jvm", processes),
+            None if self.is_own_sale() => ("client", self.shop.buyers),
             None => ("buyer", self.shop.buyers),
         };
         (1..=number).map(|number| format!("{kind}-{number}")).collect()

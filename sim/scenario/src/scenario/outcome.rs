@@ -49,6 +49,8 @@ pub struct Outcome {
     pub(super) fork: Option<(RecordId, NonZeroU64)>,
     /// The scenario, if it has faults of its own. Nothing changes it, so a panic cannot leave it broken.
     pub(super) scenario: Option<Arc<AssertUnwindSafe<Scenario>>>,
+    /// The scenario, if it is a user's own sale. Its story needs a replay.
+    pub(super) sale: Option<Arc<AssertUnwindSafe<Scenario>>>,
     /// Whether a sweep has chosen the moment of a fault. Some moments are harmless, and that is no mistake of the test.
     pub(super) is_moved: bool,
 }
@@ -58,7 +60,16 @@ impl Outcome {
     #[doc(hidden)]
     pub fn of(run: Run, verdict: Verdict) -> Self {
         let plan = run.faults.iter().map(|outcome| outcome.fault.clone()).collect();
-        Self { plan, run, verdict, declared: 0, fork: None, scenario: None, is_moved: false }
+        Self {
+            plan,
+            run,
+            verdict,
+            declared: 0,
+            fork: None,
+            scenario: None,
+            sale: None,
+            is_moved: false,
+        }
     }
 
     /// Marks a run in which a sweep has chosen the moment of a fault.

@@ -85,7 +85,7 @@ impl Scenario {
     /// Whether any buyer sends a request to the servers of the backend.
     #[doc(hidden)]
     pub fn uses_servers(&self) -> bool {
-        self.lock.is_lock() || self.redis_stock().is_some()
+        self.lock.is_lock() || self.redis_stock().is_some() || self.is_own_sale()
     }
 
     /// Whether one of the scenario's own faults hits a server to which no buyer talks.

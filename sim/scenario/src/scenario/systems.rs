@@ -158,7 +158,7 @@ impl Scenario {
     pub fn with_work(self, work: Duration) -> Self {
         assert!(
             self.uses_shop(),
-            "`with_work` cannot change the work of `own::worker`: set the time in its code"
+            "`with_work` cannot change the work of `own::worker` or of `with_clients`: set the time in its code"
         );
         self.but(|s| s.shop.lock_use.hold = Some((work, work))).with_enough_time()
     }

@@ -27,6 +27,7 @@ impl Scenario {
     /// Names the lock and its servers, as in `setnx-expire on one Redis`.
     pub(super) fn lock_in_words(&self) -> String {
         let lock = match &self.lock {
+            _ if self.is_own_sale() => "your sale".to_owned(),
             Recipe::None => "no lock".to_owned(),
             Recipe::Own(own) => format!("your lock {}", own.name),
             recipe => recipe.as_str().to_owned(),

@@ -15,6 +15,9 @@ pub fn smaller(smallest: &mut Smallest) -> bool {
     let servers = (0..counts).map(Number::Servers);
     let numbers =
         [Number::Seconds, Number::Buyers].into_iter().chain(servers).chain([Number::Stock]);
+    // A check of the user's own sale may rely on all its time and clients. Leaving requests out takes their place.
+    let is_own_sale = smallest.scenario.is_own_sale();
+    let numbers = numbers.filter(|it| !is_own_sale || matches!(it, Number::Servers(_)));
     numbers.fold(is_without_load, |is_smaller, number| number.shrink(smallest) || is_smaller)
 }
 

@@ -7,6 +7,7 @@
 //! sentence   describes a record               fault      describes a fault
 //! connection describes a connection           requests   what has become of requests
 //! grants     describes grants of servers      role       describes who leads
+//! sale       describes the events of a user's own sale
 //! ```
 
 mod client;
@@ -16,6 +17,7 @@ mod glyph;
 mod grants;
 mod requests;
 mod role;
+mod sale;
 pub mod select;
 mod sentence;
 mod state;

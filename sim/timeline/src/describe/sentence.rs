@@ -251,6 +251,11 @@ fn say_note(state: &State<'_>, id: RecordId, record: &Record, note: &Note) -> Op
             None,
             format!("{name} has finished the job of {}", as_right_clocks_show(*tick_ms)),
         ),
+        Note::Event { event, detail }
+            if state.history().is_own_sale() && product(note).is_none() =>
+        {
+            return super::sale::say(name, event, detail);
+        }
         Note::Event { event, detail } if product(note).is_none() => {
             (Ordinary, None, format!("{name}: {event} {detail}"))
         }

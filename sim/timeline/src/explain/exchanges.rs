@@ -12,6 +12,7 @@ use super::{is_late, records_until};
 use crate::owners::LockChange;
 use crate::world::history::{Event, History, MessageId, RecordId};
 use crate::world::replay::Detail;
+use crate::world::sale::TEST_NODE;
 use crate::world::{Role, SimTime};
 
 /// A request with its reply, a push of a server, or a connection that has failed.
@@ -146,7 +147,8 @@ impl<'r> Exchanges<'r> {
 
     /// The background load never touches the lock, but the operator can.
     fn is_shown(&self, node: NodeId) -> bool {
-        self.history.role(node) == Some(Role::Client) || self.history.name(node) == "operator"
+        let other = if self.history.is_own_sale() { TEST_NODE } else { "operator" };
+        self.history.role(node) == Some(Role::Client) || self.history.name(node) == other
     }
 
     fn add(

@@ -10,6 +10,7 @@
 //! redis_stock  a write that Redis has lost      blame    the faults that have held a client up
 //! page         writes it all                    reruns   the same seed with a token, and with fewer faults
 //! told         the steps for a diagram          defence  the same seed with a defence that works
+//! sale/        all of this for a user's own sale
 //! ```
 
 mod blame;
@@ -27,6 +28,7 @@ mod redis_stock;
 mod reruns;
 mod rows;
 mod rule;
+pub(crate) mod sale;
 mod stall;
 mod told;
 mod why;
@@ -103,6 +105,9 @@ struct Run<'r> {
 impl Explanation {
     /// Explains a run, and tries its seed with a token and with fewer faults.
     pub fn of(scenario: &Scenario, outcome: &Outcome) -> Self {
+        if outcome.run.history.is_own_sale() {
+            return Self::of_sale(outcome);
+        }
         let story =
             Story::of(outcome, scenario.fencing()).to_last_fault(outcome, scenario.fencing());
         let mut reruns = Reruns { scenario, outcome, events_left: MOST_EVENTS };
@@ -133,7 +138,10 @@ impl Explanation {
 
     /// Explains a story with one replay, and no other run.
     pub fn of_story(scenario: &Scenario, outcome: &Outcome, story: Story<'_>) -> Self {
-        Self::with(None, scenario, outcome, story)
+        match outcome.run.history.is_own_sale() {
+            true => Self::of_sale(outcome),
+            false => Self::with(None, scenario, outcome, story),
+        }
     }
 
     fn with(

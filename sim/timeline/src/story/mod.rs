@@ -52,7 +52,10 @@ impl<'o> Story<'o> {
     #[must_use]
     pub fn to_last_fault(mut self, outcome: &'o Outcome, fencing: Fencing) -> Self {
         let history = &outcome.run.history;
-        if !outcome.verdict.violations.is_empty() || outcome.run.faults.iter().all(|it| !it.fired) {
+        if history.is_own_sale()
+            || !outcome.verdict.violations.is_empty()
+            || outcome.run.faults.iter().all(|it| !it.fired)
+        {
             return self;
         }
         let (told, roles) = (self.focus.end, Roles::of(history));
@@ -71,6 +74,11 @@ impl<'o> Story<'o> {
     }
 
     fn about(focus: Focus<'o>, outcome: &'o Outcome, fencing: Fencing) -> Self {
+        if outcome.run.history.is_own_sale() {
+            let steps =
+                crate::explain::sale::lines(outcome).into_iter().map(|it| it.step).collect();
+            return Self { focus, steps, other_faults: Vec::new() };
+        }
         let roles = Roles::of(&outcome.run.history);
         let all = events::all(outcome, &focus, Machines::new(outcome, &roles, fencing));
         let mut steps = steps::choose(&all);

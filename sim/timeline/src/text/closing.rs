@@ -150,6 +150,9 @@ fn measures<W: Write>(
         painter.paragraph(&label("unjudged"), Style::new().dimmed(), &text)?;
     }
     painter.warnings(&scenario.misplaced_settings())?;
+    if outcome.run.history.is_own_sale() {
+        return painter.paragraph(&label("requests"), Style::new(), &requests_line(outcome));
+    }
     painter.paragraph(&label("books"), Style::new(), &books_line(outcome))?;
     painter.paragraph(&label("holders"), Style::new(), &holders_line(outcome))
 }
@@ -238,6 +241,13 @@ pub fn books_line(outcome: &Outcome) -> String {
         books.oversold(),
         words::count(books.fenced_off, "request", "requests"),
     )
+}
+
+/// `140 succeeded, 3 failed`, for a user's own sale.
+pub fn requests_line(outcome: &Outcome) -> String {
+    let all = fencepost_scenario::own::sale::requests::all(&outcome.run.history);
+    let succeeded = all.iter().filter(|it| it.has_succeeded()).count();
+    format!("{succeeded} succeeded, {} failed", all.len() - succeeded)
 }
 
 /// `up to 2 at once`.

@@ -81,14 +81,19 @@ impl Columns {
         let mut columns = Self {
             hidden_buyers: 0,
             failing_store: roles.store.filter(|store| fails(history, *store)),
-            has_store: roles.store.is_some() || history.role(NodeId(0)).is_none(),
+            has_store: (roles.store.is_some() || history.role(NodeId(0)).is_none())
+                && !history.is_own_sale(),
             time_width: TIME_WIDTH.max(history.end().to_string().len()),
             server_width: server_title.width().max(servers.len() * (digits + 1)),
             buyer_width: 1 + digits,
             servers,
             buyers: Vec::new(),
             server_title,
-            buyer_title: if roles.has_threads { "jvm" } else { "buyers" },
+            buyer_title: match (roles.has_threads, history.is_own_sale()) {
+                (true, _) => "jvm",
+                (_, true) => "clients",
+                _ => "buyers",
+            },
         };
         let room = width.saturating_sub(columns.width_without_buyers() + WORDS_WIDTH);
         let most_buyers = (room / columns.buyer_width).clamp(1, MOST_BUYERS);

@@ -21,7 +21,7 @@ use fencepost_product::timeline::sentence;
 
 use crate::paint::Styled as _;
 
-pub use self::closing::{books_line, holders_line, waits_lines};
+pub use self::closing::{books_line, holders_line, requests_line, waits_lines};
 use self::lanes::{Columns, Lanes};
 use self::unsaid::Unsaid;
 use super::describe::select::{self, SILENCE};

@@ -35,6 +35,11 @@ impl Draws {
         self.left = 0;
     }
 
+    /// Drops the generator too, so that the next draw makes a new one.
+    pub fn restart(&mut self) {
+        (self.left, self.random) = (0, None);
+    }
+
     #[inline(never)]
     fn fill(&mut self, latency: Latency, new_random: impl FnOnce() -> Random) {
         let random = self.random.get_or_insert_with(|| Box::new(new_random()));

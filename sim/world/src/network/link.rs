@@ -113,6 +113,8 @@ pub(super) struct Links {
     changed: Vec<Option<Box<Link>>>,
     /// In the same order.
     draws: Vec<Draws>,
+    /// For each node, what [`Links::draw_anew`] adds to the seed of its links.
+    offsets: Vec<u64>,
 }
 
 impl Links {
@@ -125,6 +127,7 @@ impl Links {
             usual,
             changed: Vec::new(),
             draws: vec![Draws::default(); nodes * nodes],
+            offsets: vec![0; nodes],
         }
     }
 
@@ -161,6 +164,16 @@ impl Links {
         self.draws.iter_mut().for_each(Draws::forget);
     }
 
+    pub fn draw_anew(&mut self, node: NodeId, number: u32) {
+        // A sweep counts its seeds up in the lower half.
+        self.offsets[usize::from(node.0)] = u64::from(number) << 32;
+        for peer in (0..self.nodes as u16).map(NodeId) {
+            for place in [self.place(node, peer), self.place(peer, node)] {
+                self.draws[place].restart();
+            }
+        }
+    }
+
     /// Returns whether no fault cuts or slows a link.
     #[inline]
     pub fn is_usual(&self, from: NodeId, to: NodeId) -> bool {
@@ -174,7 +187,11 @@ impl Links {
         let place = self.place(from, to);
         let link = self.changed.get(place).and_then(Option::as_deref).unwrap_or(&self.usual);
         // The stream depends on the two ends alone: a node more or less leaves the other links' draws as they are.
-        let random = || Random::new(self.seed, Purpose::Link.stream(from.0.into(), to.0.into()));
+        let random = || {
+            let seed =
+                self.seed ^ self.offsets[usize::from(from.0)] ^ self.offsets[usize::from(to.0)];
+            Random::new(seed, Purpose::Link.stream(from.0.into(), to.0.into()))
+        };
         now.plus_nanos(self.draws[place].next(&link.latency, random))
     }
 

@@ -127,6 +127,11 @@ impl Network {
         self.links.forget_draws();
     }
 
+    /// Lets the links of a node draw latencies that depend only on this number, and not on their earlier messages.
+    pub fn draw_anew(&mut self, node: NodeId, number: u32) {
+        self.links.draw_anew(node, number);
+    }
+
     /// Returns the state of a host.
     pub fn host(&mut self, node: NodeId) -> &mut HostState {
         &mut self.hosts[usize::from(node.0)]

@@ -383,6 +383,10 @@ impl Machine for Server {
         self.arm(context);
     }
 
+    fn finds_all_well(&self, _: &[crate::machine::NodeId]) -> bool {
+        self.serves()
+    }
+
     fn contents(&self, lock: &str, _: crate::time::LocalClock) -> Option<Vec<String>> {
         Some(crate::log::contents(self.tree(), lock))
     }

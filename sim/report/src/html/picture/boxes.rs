@@ -184,6 +184,9 @@ fn server(machines: &Machines<'_>, node: NodeId, now: SimTime) -> Content {
     let stock = machines.stocks.get(&node).filter(|_| !state.is_down(node));
     let stock = stock.map(|it| it.map_or("no stock".to_owned(), |it| format!("stock: {it}")));
     let mut content = Content { role, kind, ..machine(machines, node) };
+    if state.history().is_own_sale() {
+        return Content { role: rank.map_or("server".to_owned(), |_| content.role), ..content };
+    }
     if state.roles.locks.is_empty() && state.history().redis_stock().is_some() {
         let role = rank.map_or("Redis".to_owned(), |_| content.role);
         return Content { role, state: [stock.unwrap_or_default(), String::new()], ..content };
@@ -267,6 +270,9 @@ fn place(machines: &Machines<'_>, client: Option<NodeId>) -> Option<usize> {
 }
 
 fn client(machines: &Machines<'_>, node: NodeId, place: usize) -> Content {
+    if machines.state.history().is_own_sale() {
+        return Content { kind: Kind::Client(place), ..machine(machines, node) };
+    }
     let belief = machines.state.belief(node);
     let is_holder = matches!(belief, Glyph::Holds | Glyph::Doubly);
     let is_working = is_holder || belief == Glyph::Reads;
@@ -316,6 +322,10 @@ fn client(machines: &Machines<'_>, node: NodeId, place: usize) -> Content {
 }
 
 fn store(machines: &Machines<'_>) -> Option<Content> {
+    if machines.state.history().is_own_sale() {
+        let node = machine(machines, machines.state.roles.store?);
+        return Some(Content { kind: Kind::Store, role: "your database".to_owned(), ..node });
+    }
     let (stock, sold) = (machines.state.stock?, machines.state.sold);
     let had = machines.outcome.verdict.books.initial;
     let redis = machines.state.history().redis_stock();

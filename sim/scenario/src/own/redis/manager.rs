@@ -10,6 +10,7 @@ use fencepost_redis::model::address;
 use fencepost_redis::model::sentinel::SentinelSettings;
 use send_wrapper::SendWrapper;
 
+use super::cluster::Slots;
 use super::{Connection, Node, timed_out};
 
 /// A connection to one server that opens again after it breaks, like the crate's
@@ -17,10 +18,10 @@ use super::{Connection, Node, timed_out};
 ///
 /// When the connection breaks, the requests under way fail, and the next request opens a new one.
 /// Each request tries to connect once. The lock decides how often to retry, and how long to wait in
-/// between. All clones share the connection.
+/// between. All clones share the connection. In your own sale, all requests of a client do.
 ///
-/// A request that exceeds the timeout fails, and the connection stays open. Only that of
-/// [`Node::redis_sentinel`] closes.
+/// A request that exceeds the timeout fails, and the connection stays open. Only those of
+/// [`Node::redis_sentinel`] and [`Node::redis_cluster`] close.
 #[derive(Clone)]
 pub struct ConnectionManager {
     of_thread: SendWrapper<OfThread>,
@@ -31,9 +32,35 @@ pub struct ConnectionManager {
 #[derive(Clone)]
 struct OfThread {
     node: Node,
-    /// `None` stands for the master that the Sentinels name.
-    server: Option<Rc<str>>,
-    connection: Rc<RefCell<Option<Connection>>>,
+    target: Target,
+    connections: Rc<Connections>,
+}
+
+#[derive(Clone, PartialEq)]
+enum Target {
+    Server(Rc<str>),
+    /// The master that the Sentinels name.
+    Sentinel,
+    Cluster,
+}
+
+impl Target {
+    fn server(&self) -> Option<&str> {
+        if let Self::Server(name) = self { Some(name) } else { None }
+    }
+}
+
+/// What the clones of a manager share. In a user's own sale, all managers of a process do.
+#[derive(Default)]
+pub struct Connections {
+    open: RefCell<Vec<(Option<Rc<str>>, Connection)>>,
+    pub(super) slots: RefCell<Slots>,
+}
+
+impl Connections {
+    pub(super) fn close(&self, server: Option<&str>) {
+        self.open.borrow_mut().retain(|it| it.0.as_deref() != server);
+    }
 }
 
 impl Node {
@@ -42,7 +69,7 @@ impl Node {
     ///
     /// `timeout` limits both the time to connect and the time of each request.
     pub fn redis_manager(&self, server: &str, timeout: Duration) -> ConnectionManager {
-        ConnectionManager::new(self, Some(server), timeout)
+        ConnectionManager::new(self, Target::Server(server.into()), timeout)
     }
 
     /// Returns a connection that follows the master of the scenario's Sentinels.
@@ -59,32 +86,49 @@ impl Node {
             self.sentinels().next().is_some(),
             "`redis_sentinel` needs Sentinels: use `Scenario::sentinel()`"
         );
-        ConnectionManager::new(self, None, timeout)
+        ConnectionManager::new(self, Target::Sentinel, timeout)
+    }
+
+    /// Returns a connection to the scenario's Redis Cluster. It sends each command to the master of its first key, and
+    /// `SCRIPT` and `WAIT` to all masters.
+    ///
+    /// It follows `MOVED`, and asks for the slots again after a broken connection, a timeout or `CLUSTERDOWN`. Unlike
+    /// the crate's `ClusterConnection`, it does not send the request again then. `timeout` limits each attempt to
+    /// connect, and each request.
+    pub fn redis_cluster(&self, timeout: Duration) -> ConnectionManager {
+        ConnectionManager::new(self, Target::Cluster, timeout)
     }
 }
 
 impl ConnectionManager {
-    fn new(node: &Node, server: Option<&str>, timeout: Duration) -> Self {
-        let of_thread = OfThread {
-            node: node.clone(),
-            server: server.map(Rc::from),
-            connection: Rc::default(),
-        };
+    fn new(node: &Node, target: Target, timeout: Duration) -> Self {
+        let connections = node.pool.as_ref().map(|it| Rc::clone(&it.redis)).unwrap_or_default();
+        let of_thread = OfThread { node: node.clone(), target, connections };
         Self { of_thread: SendWrapper::new(of_thread), timeout }
     }
 
-    /// The connection that there is, or another.
-    async fn current(&self) -> RedisResult<Connection> {
-        let OfThread { server, connection, .. } = &*self.of_thread;
-        let current = connection.borrow().clone();
+    pub(super) fn node(&self) -> &Node {
+        &self.of_thread.node
+    }
+
+    pub(super) fn connections(&self) -> &Connections {
+        &self.of_thread.connections
+    }
+
+    /// Returns the open connection to a server, or a new one. `None` stands for the master that the Sentinels name.
+    pub(super) async fn current(&self, server: Option<&str>) -> RedisResult<Connection> {
+        let open = &self.connections().open;
+        let current =
+            open.borrow().iter().find(|it| it.0.as_deref() == server).map(|it| it.1.clone());
         if let Some(current) = current.filter(|connection| !connection.is_broken()) {
-            return Ok(current);
+            return Ok(current.with_timeout(self.timeout));
         }
         let opened = match server {
             Some(server) => self.open(server).await?,
             None => self.open_master().await?,
         };
-        *connection.borrow_mut() = Some(opened.clone());
+        self.connections().close(server);
+        open.borrow_mut().push((server.map(Rc::from), opened.clone()));
         Ok(opened)
     }
 
@@ -118,10 +162,10 @@ impl ConnectionManager {
 
     /// Drops the connection to a master that may have been replaced.
     fn note_error(&self, error: &RedisError) {
-        if self.of_thread.server.is_none()
+        if self.of_thread.target == Target::Sentinel
             && (error.is_timeout() || error.code() == Some("READONLY"))
         {
-            self.of_thread.connection.take();
+            self.connections().close(None);
         }
     }
 }
@@ -130,7 +174,11 @@ impl ConnectionLike for ConnectionManager {
     fn req_packed_command<'a>(&'a mut self, cmd: &'a Cmd) -> RedisFuture<'a, Value> {
         // It never leaves its thread; the crate's signature cannot know that.
         Box::pin(SendWrapper::new(async move {
-            let answer = self.current().await?.req_packed_command(cmd).await;
+            let target = &self.of_thread.target;
+            if *target == Target::Cluster {
+                return self.command_in_cluster(cmd).await;
+            }
+            let answer = self.current(target.server()).await?.req_packed_command(cmd).await;
             answer.inspect_err(|error| self.note_error(error))
         }))
     }
@@ -142,7 +190,15 @@ impl ConnectionLike for ConnectionManager {
         count: usize,
     ) -> RedisFuture<'a, Vec<Value>> {
         Box::pin(SendWrapper::new(async move {
-            let answers = self.current().await?.req_packed_commands(pipeline, offset, count).await;
+            let target = &self.of_thread.target;
+            if *target == Target::Cluster {
+                return self.pipeline_in_cluster(pipeline, offset, count).await;
+            }
+            let answers = self
+                .current(target.server())
+                .await?
+                .req_packed_commands(pipeline, offset, count)
+                .await;
             let answers = answers.inspect_err(|error| self.note_error(error))?;
             let errors = answers.iter().filter_map(|it| it.clone().extract_error().err());
             errors.for_each(|error| self.note_error(&error));

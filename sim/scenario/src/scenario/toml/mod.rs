@@ -35,6 +35,7 @@ use super::diagnostic::InvalidScenario;
 use super::file::MAX_FILE_BYTES;
 use super::{Backend, Recipe, Scenario, Shop};
 use crate::keys::{MILLISECOND, read_line};
+use crate::world::sale::events::OF_CLIENTS;
 
 /// The shortest file that is a scenario.
 const LEAST: &str = "a scenario needs at least:\n\
@@ -76,7 +77,6 @@ impl Scenario {
     ///
     /// ```
     /// # use fencepost_scenario as fencepost;
-    /// # if cfg!(not(madsim)) { return; } // a user's own async code needs the cfg
     /// use std::time::Duration;
     /// use fencepost::own::{Node, OwnLock, ReleaseOutcome, recipe};
     /// use fencepost::scenario::Scenario;
@@ -195,6 +195,7 @@ impl Scenario {
     fn own_parts(&self) -> Vec<String> {
         let recipe = match &self.lock {
             Recipe::Own(own) => Some(format!("the recipe of {:?}", own.name)),
+            _ if self.is_own_sale() => Some("your sale".to_owned()),
             _ => None,
         };
         let servers = match &self.backend {
@@ -229,7 +230,8 @@ fn too_long(text: &str) -> Problem {
 /// `others` are nodes that the scenario itself does not have.
 fn read(mut root: Table<'_>, name: &str, code: Option<&Scenario>, others: &[String]) -> Scenario {
     let invariants = code.map(|code| code.invariants.clone()).unwrap_or_default();
-    let mut scenario = Scenario { invariants, ..Scenario::default() };
+    let sale = code.and_then(Scenario::whole_sale);
+    let mut scenario = Scenario { invariants, sale, ..Scenario::default() };
     if root.is_empty() {
         root.problem(
             "the file contains no scenario".into(),
@@ -267,7 +269,8 @@ fn read(mut root: Table<'_>, name: &str, code: Option<&Scenario>, others: &[Stri
     let all_known = shop.is_some() && load.is_some() && backend.is_some();
     let targets = scenario.failover_targets();
     let nodes = if all_known { Nodes::known(&names, &targets) } else { Nodes::unknown() };
-    let events = super::faults::product_events();
+    let mut events = super::faults::product_events();
+    events.extend(OF_CLIENTS.into_iter().filter(|_| scenario.is_own_sale()));
     let nodes = nodes.with_events(&events);
 
     read_network(&mut root, nodes, &mut scenario.network);

@@ -1,0 +1,98 @@
+//! A client of a user's own sale. It makes one request after the other.
+
+use std::future::poll_fn;
+use std::rc::Rc;
+use std::sync::Arc;
+use std::task::Poll;
+use std::time::Duration;
+
+use fencepost_core::process::Host;
+use fencepost_core::random::Random;
+
+use super::progress::{Phase, Progress};
+use super::{Code, Selection, Setting};
+use crate::own::Node;
+use crate::world::Purpose;
+use crate::world::sale::events::{self, REQUEST_BEGINS, REQUEST_FAILS, REQUEST_SUCCEEDS};
+
+/// The usual time between two requests of a client. So three clients sell 100 items in about two seconds.
+const PACE: Duration = Duration::from_millis(60);
+const SLOW_PACE: Duration = Duration::from_millis(600);
+/// Requests that come together lie within this time, which is about one round trip.
+const TOGETHER: Duration = Duration::from_millis(1);
+/// How often a client looks whether the sale has opened.
+const LOOKS_EVERY: Duration = Duration::from_millis(100);
+
+pub struct Client {
+    pub place: usize,
+    pub request: Code,
+    pub selection: Option<Arc<Selection>>,
+    pub setting: Rc<Setting>,
+    pub progress: Rc<Progress>,
+}
+
+impl Client {
+    /// Runs one process of the client.
+    pub async fn run(self: Rc<Self>, host: Host) {
+        let (node, started) = (self.setting.node(host.clone()), host.mono());
+        let (phase, own) = (&self.progress.phase, &self.progress.clients[self.place]);
+        // A crash has ended the last request.
+        own.is_busy.set(false);
+        for kept in self.selection.iter().flat_map(|it| it.of(host.node(), host.incarnation())) {
+            host.sleep(kept.after.saturating_sub(host.mono().saturating_since(started))).await;
+            if phase.get() == Phase::Selected {
+                self.prepare(&host, kept.number);
+                self.request(&node).await;
+            }
+        }
+        if host.incarnation() == 0 {
+            let waited = host.mono().saturating_since(started);
+            host.sleep(self.setting.times.opens.saturating_sub(waited)).await;
+        }
+        while phase.get() < Phase::Open {
+            host.sleep(LOOKS_EVERY).await;
+        }
+        loop {
+            let pause = self.prepare(&host, own.number.get() + 1);
+            host.sleep(pause).await;
+            if phase.get() != Phase::Open {
+                return;
+            }
+            self.request(&node).await;
+        }
+    }
+
+    /// Gives a request random numbers of its own, which stay when other requests are left out. Returns the pause before it.
+    ///
+    /// Half of the requests wait for the next multiple of the pace, so that those of several clients race.
+    fn prepare(&self, host: &Host, number: u32) -> Duration {
+        self.progress.clients[self.place].number.set(number);
+        let mut random =
+            Random::new(self.setting.seed, Purpose::Request.stream(host.node().0.into(), number));
+        host.random(|it| *it = random.beside());
+        let pace = if self.progress.is_slow.get() { SLOW_PACE } else { PACE };
+        if random.ratio(1, 2) {
+            return random.duration(TOGETHER..=pace);
+        }
+        let since_last = Duration::from_nanos(host.wall().as_nanos() % pace.as_nanos() as u64);
+        pace - since_last + random.duration(Duration::ZERO..=TOGETHER)
+    }
+
+    async fn request(&self, node: &Node) {
+        let (host, own) = (node.host(), &self.progress.clients[self.place]);
+        host.note(events::note(REQUEST_BEGINS, own.number.get().to_string()));
+        own.is_busy.set(true);
+        own.has_begun.set(true);
+        let mut call = self.request.call(node);
+        let result = poll_fn(|context| match self.progress.phase.get() {
+            Phase::Checks => Poll::Pending,
+            _ => call.as_mut().poll(context),
+        });
+        host.note(match result.await {
+            Ok(()) => events::note(REQUEST_SUCCEEDS, ""),
+            Err(error) => events::note(REQUEST_FAILS, error.to_string()),
+        });
+        own.is_busy.set(false);
+        own.has_ended.set(own.has_begun.get());
+    }
+}

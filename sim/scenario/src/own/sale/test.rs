@@ -1,0 +1,214 @@
+//! The node `test`. It runs the setup, decides when the sale is over, and runs the checks.
+//!
+//! The sale is over when the faults have ended, the servers have been well for [`QUIET`], and one of these is true:
+//!
+//! * The database has not changed for as long, although each client has made another request.
+//! * The database has kept changing for [`Times::sells_for`] in all.
+
+use std::cell::Cell;
+use std::future::poll_fn;
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+use std::rc::Rc;
+use std::task::Poll;
+use std::time::Duration;
+
+use bytes::Bytes;
+use fencepost_core::machine::NodeId;
+use fencepost_core::message::Message;
+use fencepost_core::process::Host;
+
+use super::progress::{Phase, Progress};
+use super::{Code, OwnSale, Setting};
+use crate::judge::{Invariant, Moment};
+use crate::own::{Node, panics};
+use crate::quiet;
+use crate::world::sale::Condition;
+use crate::world::sale::events::{self, *};
+
+const LOOKS_EVERY: Duration = Duration::from_millis(250);
+/// Long enough for a retry after a short timeout, and for the lease of a short lock.
+const QUIET: Duration = Duration::from_secs(5);
+/// Servers that exchange pings are not well at each look. So only this time without a good look counts.
+const UNWELL: Duration = Duration::from_secs(1);
+/// The clients slow down when the database has not changed for this time.
+const IDLE: Duration = Duration::from_secs(1);
+/// The longest wait for a setup, a request or a check that no fault holds up.
+const PATIENCE: Duration = Duration::from_secs(60);
+/// The replicas have the writes of the setup after this time.
+const REPLICATED: Duration = Duration::from_millis(100);
+
+#[derive(Clone, Copy)]
+pub struct Times {
+    /// When the servers are ready for the setup.
+    pub settles: Duration,
+    /// The earliest time at which the clients begin.
+    pub opens: Duration,
+    pub sells_for: Duration,
+    /// Servers that are still not well this long after the faults will stay as they are.
+    pub recovers_after: Duration,
+}
+
+pub struct Test {
+    pub sale: OwnSale,
+    pub setting: Rc<Setting>,
+    pub progress: Rc<Progress>,
+    pub condition: Rc<Cell<Condition>>,
+}
+
+/// For how long each of these has been so.
+#[derive(Default)]
+struct Lasted {
+    without_faults: Duration,
+    unwell: Duration,
+    settled: Duration,
+    unchanged: Duration,
+    /// The sum of the times in which the database has changed.
+    busy: Duration,
+}
+
+impl Test {
+    pub async fn run(self: Rc<Self>, host: Host) {
+        let started = host.mono();
+        host.sleep(self.setting.times.settles).await;
+        if let Err(error) = self.set_up(&host).await {
+            host.note(events::note(SETUP_FAILS, error));
+            return host.note(events::note(TEST_ENDS, ""));
+        }
+        self.has_database_changed();
+        host.note(events::note(SETUP_ENDS, ""));
+        let selection = self.sale.selection.as_ref();
+        self.progress.phase.set(if selection.is_some() { Phase::Selected } else { Phase::Open });
+        let begun_by = selection.map_or(self.setting.times.opens, |it| it.last_begin);
+        host.sleep(begun_by.saturating_sub(host.mono().saturating_since(started))).await;
+        if selection.is_some() {
+            self.watch(&host, |_| !self.progress.is_any_busy()).await;
+            host.note(events::note(FAULTS_END, ""));
+        }
+        if selection.is_none_or(|it| it.goes_on) {
+            self.progress.phase.set(Phase::Open);
+            self.watch(&host, |lasted| self.is_sold_out(lasted)).await;
+        }
+        if selection.is_none() {
+            host.note(events::note(FAULTS_END, ""));
+        }
+        self.close(&host).await;
+        for (name, check) in &self.sale.checks {
+            self.check(&self.setting.node(host.clone()), name, check).await;
+        }
+        host.note(events::note(TEST_ENDS, ""));
+    }
+
+    async fn set_up(&self, host: &Host) -> Result<(), String> {
+        let node = self.setting.node(host.clone());
+        for setup in &self.sale.setups {
+            within_patience(host, setup.call(&node)).await?;
+        }
+        host.sleep(REPLICATED).await;
+        // A real sale has its stock long before it opens, so a Redis has saved it by then.
+        for server in &self.setting.saving {
+            within_patience(host, save(host, *server)).await?;
+        }
+        Ok(())
+    }
+
+    fn has_database_changed(&self) -> bool {
+        self.setting.database.as_ref().is_some_and(|it| it.has_changed())
+    }
+
+    fn is_sold_out(&self, lasted: &Lasted) -> bool {
+        lasted.busy >= self.setting.times.sells_for
+            || lasted.unchanged >= QUIET && self.progress.has_new_requests()
+    }
+
+    /// Waits until the servers have settled, and then until `is_over`.
+    async fn watch(&self, host: &Host, is_over: impl Fn(&Lasted) -> bool) {
+        let (times, mut it) = (self.setting.times, Lasted::default());
+        let longer =
+            |time: Duration, is_so| if is_so { time + LOOKS_EVERY } else { Duration::ZERO };
+        while it.settled < QUIET || !is_over(&it) && it.settled.min(it.unchanged) < PATIENCE {
+            host.sleep(LOOKS_EVERY).await;
+            let (condition, has_changed) = (self.condition.get(), self.has_database_changed());
+            if has_changed {
+                host.note(events::note(DATABASE_CHANGED, ""));
+            }
+            it.without_faults = longer(it.without_faults, condition != Condition::Faulty);
+            it.unwell = longer(it.unwell, condition != Condition::Well);
+            let has_recovered = it.unwell < UNWELL || it.without_faults > times.recovers_after;
+            it.settled = longer(it.settled, condition != Condition::Faulty && has_recovered);
+            // Without a database, nothing tells that the sale is sold out.
+            let is_busy =
+                has_changed || self.setting.database.is_none() && it.busy < times.sells_for;
+            it.unchanged = longer(it.unchanged, !is_busy);
+            it.busy += longer(Duration::ZERO, is_busy);
+            if is_busy || it.settled.is_zero() {
+                self.progress.wait_for_new_requests();
+            }
+            self.progress.is_slow.set(it.unchanged >= IDLE || it.busy >= times.sells_for);
+        }
+    }
+
+    /// Lets the last requests end, and their last messages arrive.
+    async fn close(&self, host: &Host) {
+        self.progress.phase.set(Phase::Closed);
+        let closed = host.mono();
+        while self.progress.is_any_busy() && host.mono().saturating_since(closed) < PATIENCE {
+            host.sleep(LOOKS_EVERY).await;
+        }
+        self.progress.phase.set(Phase::Checks);
+        host.sleep(REPLICATED).await;
+    }
+
+    async fn check(&self, node: &Node, name: &str, check: &Code) {
+        let host = node.host();
+        host.note(events::note(CHECK_BEGINS, name));
+        quiet::install();
+        let mut call = check.call(node);
+        let caught = poll_fn(|context| {
+            match quiet::quietly(|| catch_unwind(AssertUnwindSafe(|| call.as_mut().poll(context))))
+            {
+                (Ok(poll), _) => poll,
+                // That is no finding of the check.
+                (Err(panic), _) if panics::is_of_tokio(panic.as_ref()) => resume_unwind(panic),
+                (Err(panic), place) => {
+                    host.note(events::note(CHECK_PANICS, place.unwrap_or_default()));
+                    Poll::Ready(Err(panics::message(panic.as_ref()).into()))
+                }
+            }
+        });
+        if let Err(error) = within_patience(host, caught).await {
+            host.note(events::note(CHECK_FAILS, error));
+        }
+    }
+}
+
+async fn within_patience(
+    host: &Host,
+    call: impl Future<Output = super::Result>,
+) -> Result<(), String> {
+    match host.timeout(PATIENCE, call).await {
+        Ok(result) => result.map_err(|error| error.to_string()),
+        Err(_) => Err(format!("it has not ended after {} s", PATIENCE.as_secs())),
+    }
+}
+
+async fn save(host: &Host, server: NodeId) -> super::Result {
+    let connection = host.connect(server).await.map_err(|it| it.to_string())?;
+    connection.send(Message::Redis([Bytes::from_static(b"SAVE")].into()));
+    connection.receive().await.map_err(|it| it.to_string())?;
+    Ok(())
+}
+
+/// Returns the invariant that is broken when the check of this name fails.
+pub fn invariant(name: &'static str) -> Invariant {
+    Invariant::new(name, move || {
+        let mut is_own = false;
+        move |moment: &Moment<'_>| {
+            match moment.note().and_then(events::of_note) {
+                Some((CHECK_BEGINS, check)) => is_own = check == name,
+                Some((CHECK_FAILS, error)) if is_own => return Err(error.into()),
+                _ => {}
+            }
+            Ok(())
+        }
+    })
+}

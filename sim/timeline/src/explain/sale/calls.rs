@@ -1,0 +1,193 @@
+//! The commands and the transactions of a user's own sale, each with its reply.
+
+use bytes::Bytes;
+use fencepost_core::machine::NodeId;
+use fencepost_core::message::Message;
+use fencepost_product::log::{Meaning, joined};
+use fencepost_redis::model::command_facts::is_write;
+use fencepost_scenario::own::sale::requests::Request;
+use fencepost_zookeeper::model::protocol::{Answer, Op, Packet};
+
+use super::super::exchanges::{Exchange, Exchanges, logged};
+use super::super::is_late;
+use crate::words::cut;
+use crate::world::Role;
+use crate::world::history::{Event, History, RecordId};
+use crate::world::replay::Detail;
+
+/// A check can read the whole database.
+const LONGEST_PART: usize = 120;
+/// A longer script shows only its writes.
+const MOST_COMMANDS: usize = 6;
+
+pub struct Call {
+    pub client: NodeId,
+    pub server: NodeId,
+    /// The place of its request. The setup and the checks have none.
+    pub request: Option<usize>,
+    pub sent: RecordId,
+    /// Its arrival, or else its sending.
+    pub record: RecordId,
+    pub has_arrived: bool,
+    pub is_transaction: bool,
+    /// The name of its command or its transaction.
+    pub name: String,
+    pub text: String,
+    /// Each change that it has made, with its result.
+    pub writes: Vec<String>,
+    /// What the network did to it.
+    pub fate: Option<String>,
+}
+
+impl Call {
+    /// Whether another request has made one of its writes. Only a write whose result has a number can tell that.
+    pub fn repeats(&self, earlier: &Self) -> bool {
+        let is_same = |it: &String| earlier.writes.contains(it) && !it.ends_with("→ 1");
+        self.request.is_some() && earlier.request.is_some() && self.writes.iter().any(is_same)
+    }
+}
+
+/// Returns the calls in the order in which they were sent, without those that only prepare a connection.
+pub fn all(
+    history: &History,
+    requests: &[Request<'_>],
+    details: &[(RecordId, Detail)],
+) -> Vec<Call> {
+    let exchanges = Exchanges::of(history, history.end(), details);
+    let call = |it: &Exchange<'_>| {
+        let is_transaction = history.role(it.server) == Some(Role::Store);
+        let (text, writes) = match it.message? {
+            _ if is_transaction => transaction(it, details),
+            Message::Redis(words) if is_shown(history, it) => command(it, words),
+            Message::ZooKeeper(packet) => of_zookeeper(history, it, packet)?,
+            _ => return None,
+        };
+        let begun = &requests[..requests.partition_point(|request| request.begin < it.sent)];
+        Some(Call {
+            client: it.client,
+            server: it.server,
+            request: (history.role(it.client) == Some(Role::Client))
+                .then(|| begun.iter().rposition(|request| request.client == it.client))
+                .flatten(),
+            sent: it.sent,
+            record: it.arrived.unwrap_or(it.sent),
+            has_arrived: it.arrived.is_some(),
+            is_transaction,
+            name: it.message?.name().into_owned(),
+            text,
+            writes,
+            fate: fate(history, it),
+        })
+    };
+    exchanges.all.iter().filter_map(call).collect()
+}
+
+fn is_shown(history: &History, it: &Exchange<'_>) -> bool {
+    let text = it.request.text.as_str();
+    // `SAVE` is fencepost's own command after the setup.
+    let is_routine = it.is_routine() && !["MULTI", "EXEC"].contains(&text) || text == "SAVE";
+    !is_routine && history.role(it.server) != Some(Role::Sentinel)
+}
+
+fn with_reply(request: &str, reply: Option<&str>) -> String {
+    let reply = reply.map(|it| format!(" → {}", cut(it, LONGEST_PART)));
+    cut(request, LONGEST_PART) + &reply.unwrap_or_default()
+}
+
+fn transaction(it: &Exchange<'_>, details: &[(RecordId, Detail)]) -> (String, Vec<String>) {
+    let name = format!("\"{}\"", it.request.text);
+    let own = &details[details.partition_point(|detail| Some(detail.0) < it.arrived)..];
+    let [(input, Detail::State(result)), (_, Detail::State(changes)), ..] = own else {
+        return (name, Vec::new());
+    };
+    if Some(*input) != it.arrived {
+        return (name, Vec::new());
+    }
+    let text = with_reply(&name, Some(result.as_str()).filter(|it| *it != "()"));
+    match changes.as_str() {
+        "" => (text, Vec::new()),
+        _ => (format!("{text}: {}", cut(changes, 2 * LONGEST_PART)), vec![changes.clone()]),
+    }
+}
+
+fn command(it: &Exchange<'_>, words: &[Bytes]) -> (String, Vec<String>) {
+    let reply = it.reply.as_ref().map(|it| it.0.text.as_str());
+    let text = |message| logged(&message).map(|it| it.text).unwrap_or_default();
+    let mut commands = Vec::from_iter(it.script.iter().filter_map(|it| match &it.1 {
+        Detail::Command { words, reply, has_changed } => {
+            let reply = text(Message::RedisReply(reply.clone()));
+            Some((with_reply(&text(Message::Redis(words[..].into())), Some(&reply)), *has_changed))
+        }
+        _ => None,
+    }));
+    if commands.is_empty() {
+        let text = with_reply(&it.request.text, reply);
+        let is_done = it.reply.as_ref().is_some_and(|it| it.0.meaning != Meaning::Refused);
+        let has_written = is_write(words) && is_done && !matches!(reply, Some("nil" | "[]"));
+        return (text.clone(), Vec::from_iter(has_written.then_some(text)));
+    }
+    let writes = commands.iter().filter(|it| it.1).map(|it| it.0.clone()).collect();
+    let is_long = commands.len() > MOST_COMMANDS;
+    commands.retain(|it| it.1 || !is_long);
+    let mut parts = Vec::from_iter(commands.into_iter().take(MOST_COMMANDS).map(|it| it.0));
+    parts.extend(is_long.then(|| "…".to_owned()));
+    (
+        with_reply("script", None) + &format!(" ({})", parts.join("; ")) + &with_reply("", reply),
+        writes,
+    )
+}
+
+/// A sale depends on the data and the versions of znodes, which the log of a lock leaves out.
+fn of_zookeeper(
+    history: &History,
+    it: &Exchange<'_>,
+    packet: &Packet,
+) -> Option<(String, Vec<String>)> {
+    let op = match packet {
+        Packet::Event(_) => return Some((it.request.text.clone(), Vec::new())),
+        Packet::Request { op, .. } if !matches!(op, Op::Ping | Op::SetWatches(_)) => op,
+        _ => return None,
+    };
+    let data = |bytes: &Bytes| format!("\"{}\"", bytes.escape_ascii());
+    let arguments = match op {
+        Op::Create { data: bytes, .. } if !bytes.is_empty() => vec![data(bytes)],
+        Op::SetData { data: bytes, version: -1, .. } => vec![data(bytes)],
+        Op::SetData { data: bytes, version, .. } => {
+            vec![data(bytes), format!("if version {version}")]
+        }
+        Op::Delete { version: version @ 0.., .. } => vec![format!("if version {version}")],
+        _ => Vec::new(),
+    };
+    let request = joined([&it.request.text].into_iter().chain(&arguments), " ");
+    let reply = it.reply.as_ref().map(|(reply, sent)| match answer(history, *sent) {
+        Some(Answer::Data { data: bytes, stat }) => {
+            format!("{}, version {}", data(bytes), stat.version)
+        }
+        _ => reply.text.clone(),
+    });
+    let text = with_reply(&request, reply.as_deref());
+    let has_written = op.is_write() && it.reply.is_some() && !it.is_refused();
+    Some((text.clone(), Vec::from_iter(has_written.then_some(text))))
+}
+
+fn answer(history: &History, sent: RecordId) -> Option<&Answer> {
+    let Event::Sent(reply) = history.record(sent)?.event else { return None };
+    let Message::ZooKeeper(packet) = &history.message(reply).message else { return None };
+    if let Packet::Reply { result: Ok(answer), .. } = &**packet { Some(answer) } else { None }
+}
+
+fn fate(history: &History, it: &Exchange<'_>) -> Option<String> {
+    let at = |record| history.record(record).map_or(history.end(), |it| it.at);
+    let Some(arrived) = it.arrived else { return Some("It never arrives.".to_owned()) };
+    let late =
+        is_late(history, it.sent, arrived).then(|| format!("It was sent at {}.", at(it.sent)));
+    let reply = match (&it.reply, it.received) {
+        _ if it.is_push() => None,
+        (Some((_, sent)), Some(read)) if is_late(history, *sent, read) => {
+            Some(format!("The reply arrives only at {}.", at(read)))
+        }
+        (_, Some(_)) => None,
+        (_, None) => Some("The client gets no reply.".to_owned()),
+    };
+    Some(joined(late.into_iter().chain(reply), " ")).filter(|it| !it.is_empty())
+}
