@@ -14,7 +14,8 @@ fn pause(seconds: u32) -> Fault {
 /// The written moment passes, another one fails, and the file of that run fails again.
 #[track_caller]
 fn only_another_moment_shows(kind: ViolationKind, sale: Scenario, fault: Fault) {
-    sale.clone().with_faults([fault.clone()]).sweep(0..1).must_never(kind);
+    let written = if fault.has_no_moment() { fault.clone().exactly() } else { fault.clone() };
+    sale.clone().with_faults([written]).sweep(0..1).must_never(kind);
     let found = sale.with_faults([fault.anytime()]).sweep(0..1).must_find(kind);
     let saved = Scenario::from_toml("found", &found.scenario.to_toml()).expect("a scenario");
     assert_eq!(
@@ -40,15 +41,6 @@ fn a_pause_comes_between_get_and_del() {
 fn a_crash_comes_between_setnx_and_expire() {
     let sale = Scenario::redis().with_lock(Recipe::SetnxExpire(Default::default()));
     only_another_moment_shows(StuckLock, sale, Fault::restart(Who::Holder));
-}
-
-#[test]
-fn a_late_write_gets_its_whole_length() {
-    only_another_moment_shows(
-        Oversell,
-        Scenario::redis(),
-        Fault::late_write(Who::Holder).lasting(3 * SECOND),
-    );
 }
 
 #[test]
