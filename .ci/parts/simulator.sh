@@ -75,6 +75,8 @@ part-madsim-tests() {
     madsim_test "${tests[@]}"
 }
 
+part-own-sale() { run cargo test -p flash-sale; }
+
 part-rust-guide() { run .ci/rust-guide; }
 
 part-digests() {

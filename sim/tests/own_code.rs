@@ -1,4 +1,4 @@
-//! What a user reads whose lock is async code that this build, or this runtime, cannot simulate.
+//! Which async code of a user runs in which build.
 
 use fencepost::own::{Node, OwnLock, ReleaseOutcome, recipe};
 use fencepost::scenario::Scenario;
@@ -19,27 +19,21 @@ impl OwnLock for Sleeps {
     }
 }
 
-fn error() -> String {
-    let sale =
-        Scenario::default().but(|s| s.lock = recipe("lock", async |node| Sleeps(node)).into());
-    sale.run(1).map(|_| ()).expect_err("it cannot be simulated").to_string()
+fn sale() -> Scenario {
+    Scenario::default().but(|s| s.lock = recipe("lock", async |node| Sleeps(node)).into())
 }
 
+/// `examples/flash-sale` has the test of tokio's timers without the flag.
 #[cfg(not(madsim))]
 #[test]
-fn without_the_cfg_three_lines_say_what_is_missing_what_to_add_and_where() {
-    let error = error();
-    let lines: Vec<&str> = error.lines().collect();
-    let [missing, add, place] = lines[..] else { panic!("not three lines: {error}") };
-    assert!(missing.contains("`--cfg madsim` is missing"), "{error}");
-    assert!(add.ends_with(r#"RUSTFLAGS="--cfg madsim" cargo test"#), "{error}");
-    assert!(place.contains("Never ship") && place.contains(".cargo/config.toml"), "{error}");
+fn a_lock_that_waits_through_its_node_needs_no_flag() {
+    assert!(sale().run(1).expect("a run").verdict.books.sold > 0);
 }
 
 #[cfg(madsim)]
 #[test]
 fn a_lock_that_calls_the_real_tokio_is_told_what_to_put_in_its_place() {
-    let error = error();
+    let error = sale().run(1).map(|_| ()).expect_err("it cannot be simulated").to_string();
     assert!(error.contains("no reactor running"), "{error}");
     assert!(error.contains("`redis::Client`") && error.contains("fencepost-test"), "{error}");
     let line = error.lines().last().unwrap_or_default();

@@ -27,6 +27,8 @@ use crate::subject::Facts;
 const SIZES: [Duration; 3] = [Duration::from_secs(2), Duration::from_secs(40), LONGEST];
 /// Only the first message of each kind meets this size, because such a run is long.
 const LONGEST: Duration = Duration::from_secs(600);
+/// The table gives some lengths in leases. A sale has none, so this time takes its place.
+const USUAL_TIMEOUT: Duration = Duration::from_secs(4);
 
 /// An event of a client at which a fault can begin.
 #[derive(Clone, Debug)]
@@ -36,12 +38,22 @@ pub struct Opening {
     nth: u32,
     /// The last server that the client has asked, apart from the store.
     server: Option<String>,
-    is_first: bool,
+    pub place: Place,
+}
+
+/// What a moment is under any seed: the first, the middle or the last one of a kind.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Place {
+    step: usize,
+    /// The events of the request, each with the name of its message.
+    request: BTreeSet<(&'static str, String)>,
+    event: &'static str,
+    name: String,
 }
 
 impl Opening {
     /// Returns a fault that begins this much later. `None` for a fault of a client at a write that no replica has.
-    pub fn place(&self, history: &History, fault: &Fault, after: Duration) -> Option<Fault> {
+    pub fn strike(&self, history: &History, fault: &Fault, after: Duration) -> Option<Fault> {
         let name =
             |it: &str| if [HOLDER, REQUESTER].contains(&it) { &self.client } else { it }.to_owned();
         let action = fault.action.renamed(name);
@@ -57,7 +69,7 @@ impl Opening {
         }
         let (node, event) = (Some(self.client.clone()), self.event.to_owned());
         let trigger = Trigger { node, event, nth: self.nth, after };
-        Some(Fault::new(Start::When(trigger), fault.length, action))
+        Some(Fault { start: Start::When(trigger), action, ..fault.without_timing() })
     }
 }
 
@@ -72,13 +84,15 @@ pub fn openings(history: &History) -> Vec<Opening> {
         // A request that finds the shop sold out is of another kind than one that sells.
         let names = BTreeSet::from_iter(all.iter().map(|it| (it.1.event, it.0.clone())));
         for (name, opening) in all {
-            kinds.entry((names.clone(), opening.event, name)).or_default().push(opening);
+            let kind = Place { step: 0, request: names.clone(), event: opening.event, name };
+            kinds.entry(kind).or_default().push(opening);
         }
     }
     let mut chosen: Vec<Opening> = Vec::new();
     for step in 0..3 {
-        for all in kinds.values() {
-            let it = Opening { is_first: step == 0, ..all[step * (all.len() - 1) / 2].clone() };
+        for (kind, all) in &kinds {
+            let place = Place { step, ..kind.clone() };
+            let it = Opening { place, ..all[step * (all.len() - 1) / 2].clone() };
             if chosen
                 .iter()
                 .all(|one| (&one.client, one.event, one.nth) != (&it.client, it.event, it.nth))
@@ -124,7 +138,10 @@ fn requests(history: &History) -> Vec<Request> {
         let (place, name, server) = current[usize::from(client.0)].clone();
         let client = history.name(client).to_owned();
         if let Some(request) = all.get_mut(place) {
-            request.0.push((name, Opening { client, event, nth: *nth, server, is_first: false }));
+            request.0.push((
+                name,
+                Opening { client, event, nth: *nth, server, place: Place::default() },
+            ));
         }
     }
     all
@@ -142,7 +159,8 @@ fn name_of(message: &Message) -> String {
 }
 
 /// Returns each single fault of the table at each opening of a run without faults, the short ones first.
-pub fn plans(history: &History, facts: &Facts, limits: &Limits) -> Vec<Plan> {
+pub fn plans(history: &History, facts: Facts, limits: &Limits) -> Vec<Plan> {
+    let facts = &Facts { lease: Some(USUAL_TIMEOUT), ..facts };
     let mut rows = limits.rows(facts);
     // The others need the events of a lock, or settings that the test does not have.
     rows.retain(|it| {
@@ -154,7 +172,7 @@ pub fn plans(history: &History, facts: &Facts, limits: &Limits) -> Vec<Plan> {
         for size in sizes(row, facts, limits) {
             let tried = openings
                 .iter()
-                .filter(|it| matters(it, row) && (it.is_first || size < Some(LONGEST)));
+                .filter(|it| matters(it, row) && (it.place.step == 0 || size < Some(LONGEST)));
             plans.extend(tried.filter_map(|it| {
                 Some((size >= Some(SIZES[1]), plan(history, facts, it, row, size)?))
             }));
@@ -244,7 +262,7 @@ fn plan(
     };
     let faults = scene.place(Placed::default(), row, size)?.experiment.faults;
     let place = |fault: &Fault| match fault.start {
-        Start::At(after) => at.place(history, fault, after),
+        Start::At(after) => at.strike(history, fault, after),
         Start::When(_) => None,
     };
     faults.iter().map(place).collect()

@@ -59,6 +59,7 @@ mod short_work;
 mod story;
 mod tally;
 mod target;
+mod twice;
 
 use std::borrow::Borrow;
 use std::ops::Range;

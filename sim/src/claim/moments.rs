@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use fencepost_faults::{Fault, HOLDER, REQUESTER, Start, Timing, When};
-use fencepost_search::TASKS_TAKE;
 use fencepost_search::anytime::{Place, openings};
+use fencepost_search::{TASKS_TAKE, sale};
 use fencepost_world::logging;
 
 use super::runs;
@@ -43,6 +43,8 @@ enum Moment {
     Message(Place),
     /// No fault interrupts a task of the user, so one that is to stop a message begins before the task wakes.
     BeforeTask(Place),
+    /// A message of a user's own sale.
+    Request(sale::Place),
 }
 
 impl Moved {
@@ -86,7 +88,10 @@ pub fn all(scenario: &Scenario, seed: u64, groups: &[Group]) -> Result<Vec<Moved
     let (plan, mut all) = (scenario.written_plan(), Vec::new());
     for group in groups {
         let faults = Vec::from_iter(group.iter().map(|it| (*it, plan[*it].clone())));
-        all.extend(at_events(seed, &faults).chain(at_messages(scenario, seed, &faults)?));
+        if !scenario.is_own_sale() {
+            all.extend(at_events(seed, &faults));
+        }
+        all.extend(at_messages(scenario, seed, &faults)?);
     }
     Ok(all)
 }
@@ -149,6 +154,17 @@ fn at_messages(
     };
     let calm = scenario.without_faults_at(seed, &Vec::from_iter(faults.iter().map(|it| it.0)));
     let calm = logging::muted(true, || runs::run(&calm, seed))?;
+    if scenario.is_own_sale() {
+        let history = &calm.run.history;
+        let moved = sale::openings(history).into_iter().filter_map(|opening| {
+            let strike = |(place, it): &(usize, Fault)| {
+                Some((*place, opening.strike(history, it, wait(it) - wait(first))?))
+            };
+            let faults = faults.iter().map(strike).collect::<Option<_>>()?;
+            Some(Moved { seed, faults, moment: Moment::Request(opening.place) })
+        });
+        return Ok(moved.collect());
+    }
     // A fault that names the holder needs a moment that has one.
     let names_holder =
         |it: &&Fault| it.action.nodes().iter().any(|it| [HOLDER, REQUESTER].contains(it));

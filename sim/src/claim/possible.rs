@@ -21,6 +21,10 @@ pub fn require(scenario: &Scenario, kind: ViolationKind) {
             "has no such invariant (it has: {}), and the judge has no violation of this name",
             if invariants.is_empty() { "none".to_owned() } else { invariants.join(", ") },
         ),
+        ViolationKind::Own(_) => return,
+        _ if scenario.is_own_sale() => {
+            "is your own sale, whose books only your checks know. Name a check of `with_check`"
+        }
         ViolationKind::LongWait if scenario.max_wait.is_none() => {
             "sets no bound (`Scenario::max_wait`)"
         }

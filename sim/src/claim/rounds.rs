@@ -9,12 +9,12 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use fencepost_scenario::evidence::Untested;
 use fencepost_world::logging;
 
-use super::Seeds;
 use super::later_pauses::LaterPauses;
 use super::moments::{self, Moved};
 use super::runs::{self, Ran, Sought};
 use super::short_work::ShortWork;
 use super::tally::{Change, Tally};
+use super::{Seeds, twice};
 use crate::judge::ViolationKind;
 use crate::scenario::{Outcome, Scenario};
 
@@ -63,6 +63,7 @@ impl<'r> Rounds<'r> {
                 "the claim about \"{title}\" proves nothing: the range of seeds {seeds} is empty"
             );
         };
+        twice::run(&self.swept, *seeds.start());
         // A user's check can rely on the written times, the work and the stock. So where these change, it gets only
         // the runs with a new violation.
         let rejects_worse = |outcome: &Outcome| {
@@ -87,6 +88,9 @@ impl<'r> Rounds<'r> {
         }
         if found.is_none() {
             found = self.short_work.first_failure(worse, self.tally);
+        }
+        if let Some(ran) = &found {
+            twice::repeat(&ran.scenario, &ran.outcome);
         }
         found
     }

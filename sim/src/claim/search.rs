@@ -2,15 +2,16 @@
 
 use std::time::Duration;
 
-use fencepost_search::Limits;
-use fencepost_subject::cases;
+use fencepost_search::{Limits, sale};
 use fencepost_subject::first_failure::first_failure;
+use fencepost_subject::{cases, simulated};
 
 use super::failing::{self, Origin};
-use super::runs::{Ran, Sought};
+use super::runs::{self, Ran, Sought};
 use super::short_work::ShortWork;
-use super::tally::Tally;
-use super::{Found, possible, progress, seeds};
+use super::tally::{Change, Tally};
+use super::{Found, possible, progress, seeds, twice};
+use crate::faults::Plan;
 use crate::judge::ViolationKind;
 use crate::scenario::{Recipe, Scenario};
 
@@ -131,6 +132,9 @@ impl Search {
             "a search chooses its own faults, but \"{}\" has some: clear `Scenario::faults`, or use `sweep`",
             scenario.true_title()
         );
+        if scenario.is_own_sale() {
+            return self.first_in_sale(kind, tally);
+        }
         let short_work = ShortWork::new(scenario, Some(kind));
         let note = |ran: &fencepost_search::Ran, of_run: &dyn Fn() -> Option<Scenario>| {
             tally.add_searched(&ran.history, &ran.kinds);
@@ -153,6 +157,35 @@ impl Search {
             }
             Err(reason) => possible::proves_nothing(kind, &reason),
         }
+    }
+
+    /// A run without faults shows the messages of a user's own sale.
+    #[track_caller]
+    fn first_in_sale(&self, kind: ViolationKind, tally: &Tally<'_>) -> Option<Ran> {
+        let (seed, sought) = (self.scenario.seed, Sought::Violation(kind));
+        let run = |plan: Plan| {
+            let scenario =
+                self.scenario.clone().but(|s| (s.faults, s.random_faults) = (plan, None));
+            let ran = runs::quietly(&scenario, seed, sought);
+            ran.inspect(|it| tally.add(&scenario, &it.outcome, Change::None))
+        };
+        let calm = match run(Plan::new()) {
+            Ok(calm) => calm,
+            Err(why) => runs::could_not_be_run(&self.scenario, seed, &why),
+        };
+        twice::repeat(&calm.scenario, &calm.outcome);
+        if calm.outcome.verdict.first(Scenario::PANIC).is_some() {
+            failing::violation(&calm, Scenario::PANIC, Origin::Search);
+        }
+        if calm.has_finding() {
+            return Some(calm);
+        }
+        let facts = simulated::facts(&self.scenario, false);
+        let plans = sale::plans(&calm.outcome.run.history, facts, &self.faults.0);
+        let ran =
+            runs::first_among(&self.scenario, &plans, tally, |it| Some((seed, run(it.clone()))))?;
+        twice::repeat(&ran.scenario, &ran.outcome);
+        Some(ran)
     }
 
     #[track_caller]

@@ -8,6 +8,9 @@ use crate::scenario::{Outcome, Scenario};
 
 /// Returns the steps under a line with the title and the seed. Without a kind, they lead to the worst violation.
 pub fn with_title(scenario: &Scenario, outcome: &Outcome, kind: Option<ViolationKind>) -> String {
+    let failed = kind.or_else(|| Some(outcome.verdict.violations.first()?.kind));
+    let needed = failed.and_then(|it| scenario.with_needed_requests(outcome, it));
+    let outcome = needed.as_ref().map_or(outcome, |it| &it.1);
     let steps = Story::of(&about(outcome, kind), scenario.fencing()).steps;
     let lines = steps.iter().map(|step| format!("{:>8}  {}\n", step.at.to_string(), step.text));
     format!("{}, seed {}\n\n{}", scenario.title, outcome.run.seed, String::from_iter(lines))

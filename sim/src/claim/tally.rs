@@ -6,6 +6,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use fencepost_faults::FaultKind;
 use fencepost_scenario::evidence::{Evidence, Gap, Judgement, Question, Untested};
+use fencepost_scenario::own::sale::requests;
 use fencepost_timeline::words;
 
 use crate::judge::{Books, ViolationKind};
@@ -41,6 +42,9 @@ struct Counts {
     with_two_holders_and_refusal: u64,
     /// The lowest seed that has changed a clock of the user's own lock.
     own_clock: Option<u64>,
+    /// The requests of a user's own sale, and those of them that have succeeded.
+    requests: u64,
+    successes: u64,
 }
 
 impl Counts {
@@ -81,7 +85,11 @@ impl<'s> Tally<'s> {
         for it in run.faults.iter().skip(scenario.faults.len()) {
             *drawn.entry(it.fault.kind()).or_default() |= it.fired;
         }
+        let requests =
+            if scenario.is_own_sale() { requests::all(&run.history) } else { Vec::new() };
         let mut counts = self.counts();
+        counts.requests += requests.len() as u64;
+        counts.successes += requests.iter().filter(|it| it.has_succeeded()).count() as u64;
         counts.add(change, &verdict.books, &Vec::from_iter(verdict.kinds()), gap);
         counts.unjudged += u64::from(verdict.why_unjudged(self.kind).is_some());
         // Other moments of a written fault repeat the random faults of a few seeds.
@@ -120,7 +128,7 @@ impl<'s> Tally<'s> {
                 format!("no random {kinds} had an effect")
             }
         };
-        match advice(reason) {
+        match advice(reason, self.scenario.is_own_sale()) {
             Some(advice) => format!("{detail}. {advice}"),
             None => detail,
         }
@@ -133,8 +141,10 @@ impl<'s> Tally<'s> {
 }
 
 /// Returns what the author of a test can change. The details of the other reasons say it themselves.
-const fn advice(reason: Untested) -> Option<&'static str> {
+const fn advice(reason: Untested, is_own_sale: bool) -> Option<&'static str> {
     Some(match reason {
+        Untested::NoRival if is_own_sale => "Raise the number in `with_clients`",
+        Untested::NotSelling if is_own_sale => return None,
         Untested::UnusedServers => {
             "Choose a lock on these servers, put the stock there with `with_stock_in`, or let the faults hit other nodes"
         }
@@ -169,6 +179,9 @@ impl fmt::Display for Tally<'_> {
             }
         }
         match (counts.with_two_holders, counts.with_two_holders_and_refusal) {
+            _ if self.scenario.is_own_sale() => {
+                write!(f, ". {} of {} requests succeeded.", counts.successes, counts.requests)?;
+            }
             _ if !self.scenario.lock.is_lock() => f.write_str(".")?,
             (0, _) => f.write_str(". None had two holders.")?,
             (two, refused) => write!(

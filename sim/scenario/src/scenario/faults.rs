@@ -121,8 +121,10 @@ impl Scenario {
             plan.extend(random.plan(&mut choices, &self.stage(), || self.focus()));
         }
         if self.is_own_sale() {
-            plan[self.faults.len()..].iter_mut().for_each(|it| self.aim_at_write(it));
-            plan.iter_mut().for_each(|it| self.fit_to_sale(it));
+            for drawn in &mut plan[self.faults.len()..] {
+                self.aim_at_write(drawn);
+                self.fit_to_sale(drawn);
+            }
         }
         plan
     }

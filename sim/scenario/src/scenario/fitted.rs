@@ -8,6 +8,10 @@ impl Scenario {
     /// Returns a fault as a run has it. The event of a scenario file or of `Fault::at` stays.
     pub(super) fn fitted(&self, written: &Fault) -> Fault {
         let mut fault = written.without_timing();
+        if self.is_own_sale() {
+            self.fit_to_sale(&mut fault);
+            return fault;
+        }
         let (has_lock, reads_stock) = (
             self.lock.is_lock(),
             self.lock != Recipe::ConditionalUpdate && self.lock.permits() == 1,

@@ -20,9 +20,9 @@ use crate::world::history::{Event, History};
 use crate::world::{FaultOutcome, SimTime};
 
 /// Each rule returns the gap that it finds as an error.
-type Rule = Result<(), Gap>;
+pub(super) type Rule = Result<(), Gap>;
 
-fn gap(reason: Untested, detail: impl Into<String>) -> Rule {
+pub(super) fn gap(reason: Untested, detail: impl Into<String>) -> Rule {
     Err(Gap { reason, detail: detail.into(), hides_failure: false })
 }
 
@@ -34,6 +34,9 @@ impl Scenario {
     /// Returns why a run of this scenario, or of a variation of it, could not have answered a question.
     #[doc(hidden)]
     pub fn gap(&self, outcome: &Outcome, question: Question) -> Option<Gap> {
+        if self.is_own_sale() {
+            return self.sale_was_tested(outcome, question).err();
+        }
         let (history, books) = (&outcome.run.history, &outcome.verdict.books);
         let rules = || {
             self.hides_no_oversale(outcome, question)?;
@@ -123,7 +126,7 @@ impl Scenario {
     }
 
     /// Each written fault needs an effect. Of the random ones, one is enough.
-    fn faults_had_an_effect(&self, outcome: &Outcome, question: Question) -> Rule {
+    pub(super) fn faults_had_an_effect(&self, outcome: &Outcome, question: Question) -> Rule {
         let all = &outcome.run.faults;
         // A violation shows what the run can do without a fault.
         let has_effect = all.iter().any(|it| it.fired) || !outcome.verdict.violations.is_empty();
@@ -147,7 +150,7 @@ impl Scenario {
     }
 
     /// Returns the fault after which the shop has to sell: the last written one, or else the first random one.
-    fn deciding_fault<'o>(&self, outcome: &'o Outcome) -> Option<(&'o Fault, Duration)> {
+    pub(super) fn deciding_fault<'o>(&self, outcome: &'o Outcome) -> Option<(&'o Fault, Duration)> {
         let begin =
             |it: &'o FaultOutcome| Some((&it.fault, it.began_at.filter(|_| it.fired)?.elapsed()));
         let written = self.written(outcome).iter().filter_map(begin).max_by_key(|it| it.1);

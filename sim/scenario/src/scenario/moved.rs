@@ -37,7 +37,10 @@ impl Scenario {
                 Start::When(it) => self.turn().saturating_mul(it.nth.saturating_sub(1)),
             });
         }
-        moved.duration = whole_seconds(sum([self.duration, later]));
+        // A user's own sale waits for its faults by itself.
+        if !self.is_own_sale() {
+            moved.duration = whole_seconds(sum([self.duration, later]));
+        }
         moved.check_events().is_ok().then_some(moved)
     }
 }

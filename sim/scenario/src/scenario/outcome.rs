@@ -83,6 +83,7 @@ impl Outcome {
     #[must_use]
     #[track_caller]
     pub fn oversold(&self) -> u64 {
+        assert!(self.sale.is_none(), "only your checks know the books of your own sale");
         let oversold = self.verdict.books.oversold();
         if oversold == 0
             && !is_in_claim()

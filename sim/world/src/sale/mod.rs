@@ -118,9 +118,10 @@ impl Running {
     pub(crate) fn report_condition(&self, node: NodeId) {
         let Some(sale) = self.sale.as_ref().filter(|it| it.test == node) else { return };
         let is_due = self.kernel.queue.waiting().any(|it| matches!(it, Upcoming::FaultBegins(_)));
-        let lasts = self.injector.faults.iter().any(|it| {
-            let over = it.began_at.zip(effect_lasts(&it.fault)).map(|(began, lasts)| began + lasts);
-            over >= Some(self.kernel.now)
+        let lasts = (0..).map(FaultId).zip(&self.injector.faults).any(|(id, it)| {
+            let sent = self.kernel.counted_from.iter().find(|it| it.0 == id).map(|it| it.1);
+            let times = sent.or(it.began_at).zip(effect_lasts(&it.fault));
+            times.is_some_and(|(began, lasts)| began + lasts >= self.kernel.now)
         });
         let nodes = self.nodes.iter().zip((0..).map(NodeId));
         let mut servers = nodes.filter(|(_, id)| *id != sale.test && !self.is_outside(*id));

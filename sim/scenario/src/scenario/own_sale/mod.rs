@@ -1,6 +1,7 @@
 //! The calls with which a test puts its own sale into a scenario, and the world of such a scenario.
 
 mod faults;
+mod gaps;
 
 use std::fmt::Debug;
 use std::rc::Rc;
