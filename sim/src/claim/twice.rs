@@ -37,7 +37,7 @@ pub fn repeat(scenario: &Scenario, first: &Outcome) {
     {
         let title = scenario.true_title();
         panic!(
-            "two runs of seed {seed} of \"{title}\" differ, so no seed can replay a failure: {parting}\n\n{USUAL_CAUSES}"
+            "seed {seed} of \"{title}\" cannot be replayed, because {parting}\n\n{USUAL_CAUSES}"
         );
     }
 }
