@@ -108,7 +108,7 @@ fn on_zookeeper(checks_version: bool) -> Scenario {
     Scenario::zookeeper()
         .with_database(Orders::new())
         .with_setup(async move |node: Node| {
-            session(&node).create("/tickets", TICKETS.to_string(), CreateMode::Persistent).await?;
+            session(&node).create("/tickets", TICKETS.to_string(), CreateMode::PERSISTENT).await?;
             Ok(())
         })
         .with_clients(3, async move |node: Node| {
