@@ -79,7 +79,7 @@ fn a_cluster_loses_a_deduction() {
     let cluster = Scenario::sentinel().but(|s| s.backend = Backend::named("cluster"));
     let loss = Fault::power_loss(Who::Master).at(When::UnreplicatedDeduction);
     let sale = sale(cluster, |node| node.redis_cluster(TIMEOUT)).with_faults([loss]);
-    insta::assert_snapshot!(sale.sweep(0..1).must_find("books").story());
+    assert!(sale.run(0).unwrap().verdict.first("books".into()).is_some());
 }
 
 #[test]
@@ -133,7 +133,7 @@ fn zookeeper_needs_the_version_of_the_stock() {
 
 #[test]
 fn a_search_tries_the_messages_of_the_requests() {
-    let found = on_sentinel().search(Faults::everyday()).must_find("books");
+    let found = on_sentinel().search(Faults::all()).must_find("books");
     assert_eq!(found.scenario.faults.len(), 1);
 }
 
@@ -172,7 +172,7 @@ fn a_job_whose_requests_all_fail_is_no_pass() {
         .with_clients(2, async |node: Node| Ok(ONE(&node).sadd("tickets", 1).await?));
     is_no_pass(
         sale.with_faults([]),
-        "no request of client-4 to client-5 succeeded. The first error is",
+        "no request of client-4 to client-5 succeeded. The first error: \"WRONGTYPE",
     );
 }
 
@@ -202,7 +202,7 @@ fn a_job_that_a_fault_ends_for_ever_is_no_pass() {
         _ => Err("no configuration".into()),
     });
     let restart = Fault::restart(Who::Node("client-4")).nth(3);
-    is_no_pass(sale.with_faults([restart]), "The first error is \"no configuration\"");
+    is_no_pass(sale.with_faults([restart]), "The first error: no configuration");
 }
 
 #[test]

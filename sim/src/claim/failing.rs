@@ -7,9 +7,9 @@ use std::path::{Path, PathBuf};
 use fencepost_timeline::words;
 
 use super::explained;
-use super::progress;
 use super::running::Running;
 use super::runs::Ran;
+use super::{progress, story};
 use crate::judge::ViolationKind;
 use crate::report::html::Shown;
 use crate::scenario::{Outcome, Scenario};
@@ -47,7 +47,7 @@ pub fn violation(ran: &Ran, kind: ViolationKind, origin: Origin) -> ! {
     let run = format!("{} of \"{}\"", origin.in_words(), scenario.true_title());
     let what = match kind == Scenario::PANIC {
         true => format!("{run} panics"),
-        false => format!("{kind} must never happen, but {run} shows it"),
+        false => format!("{} must never happen, but {run} shows it", story::name(scenario, kind)),
     };
     progress::say(&what);
     let shrunk =

@@ -249,7 +249,8 @@ impl Sweep {
                 .chain(possible::misplaced_settings(scenario))
                 .chain(scenario.lost_settings());
             panic!(
-                "{kind} must be found, but none of the seeds {seeds} of \"{}\" shows it in {tally}{}",
+                "{} must be found, but none of the seeds {seeds} of \"{}\" shows it in {tally}{}",
+                story::name(scenario, kind),
                 scenario.true_title(),
                 String::from_iter(doubts.map(|it| format!("\n{it}"))),
             );
@@ -295,7 +296,8 @@ impl Sweep {
     pub fn must_never(self, kind: impl Into<ViolationKind>) {
         let kind = kind.into();
         possible::require_for_never(&self.scenario, kind);
-        self.must_hold_of_all(&format!("{kind} must never happen"), Sought::Violation(kind));
+        let name = story::name(&self.scenario, kind);
+        self.must_hold_of_all(&format!("{name} must never happen"), Sought::Violation(kind));
     }
 
     /// Claims that `check` accepts the outcome of every run.
@@ -356,7 +358,8 @@ impl Sweep {
                 "the claim \"{claim}\" about \"{title}\" under the seeds {seeds} proves nothing: {reason}"
             );
         }
-        println!("\"{title}\": no {} in {tally}", about.map_or("failure", ViolationKind::as_str));
+        let name = about.map_or("failure".to_owned(), |it| story::name(scenario, it));
+        println!("\"{title}\": no {name} in {tally}");
         scenario.lost_settings().iter().for_each(|it| println!("{it}"));
         if !scenario.has_faults() && !tally.has_room() {
             println!("No run had a fault.");

@@ -10,7 +10,7 @@ use super::failing::{self, Origin};
 use super::runs::{self, Ran, Sought};
 use super::short_work::ShortWork;
 use super::tally::{Change, Tally};
-use super::{Found, possible, progress, seeds, twice};
+use super::{Found, possible, progress, seeds, story, twice};
 use crate::faults::Plan;
 use crate::judge::ViolationKind;
 use crate::scenario::{Recipe, Scenario};
@@ -89,7 +89,7 @@ impl Search {
         possible::require(&self.scenario, kind);
         let tally = Tally::new(&self.scenario, Some(kind));
         let Some(ran) = self.first(kind, &tally) else {
-            let title = self.scenario.true_title();
+            let (title, kind) = (self.scenario.true_title(), story::name(&self.scenario, kind));
             panic!(
                 "{kind} must be found, but the search of \"{title}\" does not show it in {tally}"
             );
@@ -117,7 +117,7 @@ impl Search {
         if let Some(reason) = untested.or_else(|| possible::misplaced_settings(scenario)) {
             possible::proves_nothing(kind, &reason);
         }
-        println!("\"{}\": no {kind} in {tally}", scenario.true_title());
+        println!("\"{}\": no {} in {tally}", scenario.true_title(), story::name(scenario, kind));
         scenario.lost_settings().iter().for_each(|it| println!("{it}"));
         if let Some(variable) = seeds::variable_in_use() {
             println!("A search chooses its own seeds, whatever {variable} says.");

@@ -6,6 +6,11 @@ use fencepost_timeline::story::{Story, about};
 use crate::judge::ViolationKind;
 use crate::scenario::{Outcome, Scenario};
 
+/// Returns the name of a violation for a sentence. A user's check is named after what it checks.
+pub fn name(scenario: &Scenario, kind: ViolationKind) -> String {
+    if scenario.is_own_sale() { format!("failure of `{kind}`") } else { kind.to_string() }
+}
+
 /// Returns the steps under a line with the title and the seed. Without a kind, they lead to the worst violation.
 pub fn with_title(scenario: &Scenario, outcome: &Outcome, kind: Option<ViolationKind>) -> String {
     let failed = kind.or_else(|| Some(outcome.verdict.violations.first()?.kind));

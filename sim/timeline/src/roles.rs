@@ -27,6 +27,8 @@ pub struct Roles {
     pub elections: BTreeSet<Name>,
     /// Whether the clients are threads of the nodes' processes.
     pub has_threads: bool,
+    /// Whether the clients run the user's own requests. They need the servers without having a lock.
+    pub is_own_sale: bool,
 }
 
 impl Roles {
@@ -57,6 +59,7 @@ impl Roles {
             locks,
             elections,
             has_threads,
+            is_own_sale: history.is_own_sale(),
         }
     }
 }

@@ -9,12 +9,12 @@ use crate::world::sale::events::{
 pub fn say(name: &str, event: &str, detail: &str) -> Option<Sentence> {
     let (weight, text) = match event {
         SETUP_ENDS => (Weight::Ordinary, "the setup has ended".to_owned()),
-        REQUEST_BEGINS => (Weight::Quiet, format!("{name} begins its request {detail}")),
         REQUEST_FAILS => (Weight::Notable, format!("the request of {name} fails: {detail}")),
         CHECK_BEGINS => (Weight::Notable, format!("the check `{detail}` begins")),
         CHECK_PANICS => (Weight::Notable, format!("the check panics at {detail}")),
         // The violation has the error of a check.
-        REQUEST_SUCCEEDS | DATABASE_CHANGED | FAULTS_END | CHECK_FAILS | TEST_ENDS => return None,
+        REQUEST_BEGINS | REQUEST_SUCCEEDS | DATABASE_CHANGED | FAULTS_END | CHECK_FAILS
+        | TEST_ENDS => return None,
         _ => (Weight::Ordinary, format!("{name}: {event} {detail}")),
     };
     Some(sentence(weight, None, text))

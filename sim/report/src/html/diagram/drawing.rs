@@ -23,6 +23,7 @@ const AXIS: i32 = 40;
 
 const KEY: &str = "Filled bar: the client believes that it holds the lock. Outlined bar: the server has its lock. \
      Dashed bar: a fault. ‹1›: a random value or the session of client 1. Time is not to scale.";
+const KEY_OF_SALE: &str = "Dashed bar: a fault. Time is not to scale.";
 
 impl Diagram {
     /// Returns a file with its own style.
@@ -204,8 +205,9 @@ impl Diagram {
             (y, above) = (y + height(lines), above + height(lines));
             bottom = bottom.max(y + SPACE);
         }
+        let key = if self.is_own_sale { KEY_OF_SALE } else { KEY };
         let key =
-            Vec::from_iter([KEY.to_owned()].into_iter().chain(self.note_of_left_out())).join(" ");
+            Vec::from_iter([key.to_owned()].into_iter().chain(self.note_of_left_out())).join(" ");
         let key = wrap(&key, SCREEN.0 - 2 * MARGIN, 2);
         let markup = html! {
             @for (step, (lines, (x, y))) in lines.iter().zip(places).enumerate() {

@@ -48,6 +48,7 @@ pub struct Diagram {
     bars: Vec<Bar>,
     /// The times in which two clients believe that they hold the lock.
     overlaps: Vec<Stretch>,
+    is_own_sale: bool,
 }
 
 struct Lane {
@@ -103,6 +104,7 @@ impl Diagram {
             left_out,
             bars,
             overlaps,
+            is_own_sale: roles.is_own_sale,
         }
     }
 

@@ -89,7 +89,8 @@ impl Layout {
             all.order_by_key(|it| it.1);
             all.into_iter().map(|it| Spot::Node(it.1)).collect::<Vec<_>>()
         };
-        let all_servers = if roles.locks.is_empty() { &[][..] } else { &roles.servers };
+        let all_servers =
+            if roles.locks.is_empty() && !roles.is_own_sale { &[][..] } else { &roles.servers };
         let watchers = Vec::from_iter(roles.watchers.iter().copied());
         let (servers, mut clients) = (row(all_servers, SERVERS), row(&roles.clients, CLIENTS));
         let sentinels = row(&watchers, SERVERS);

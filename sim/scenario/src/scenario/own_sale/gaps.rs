@@ -58,8 +58,7 @@ impl Scenario {
                 [first, .., last] => format!("{} to {}", history.name(first), history.name(last)),
                 _ => history.name(*clients.first()?).to_owned(),
             };
-            let error =
-                own.find_map(Request::error).map(|it| format!(". The first error is \"{it}\""));
+            let error = own.find_map(Request::error).map(|it| format!(". The first error: {it}"));
             Some(format!("no request of {names} succeeded{}", error.unwrap_or_default()))
         })
     }

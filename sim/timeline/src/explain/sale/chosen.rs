@@ -5,7 +5,7 @@
 //! * The requests before a sale that goes on as usual. Leaving requests out has proved that no others can replace them.
 //! * Without such a proof, the requests whose calls are rare in this run.
 //! * A request that repeats one of their writes, such as the second sale of a ticket. If there is none, the first two
-//!   requests with the same write.
+//!   requests with the same write. After a race without a fault, the story has its cause, and needs no such request.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,7 +14,7 @@ use fencepost_scenario::shrink::MOST_REQUESTS;
 
 use super::super::names::shape;
 use super::calls::Call;
-use crate::world::history::History;
+use crate::world::history::{Event, History};
 use crate::world::sale::events::FAULTS_END;
 
 /// A kind of request that a run has more often is a part of the usual sale.
@@ -31,10 +31,20 @@ pub fn requests(history: &History, requests: &[Request<'_>], calls: &[Call]) -> 
         1..=MOST_REQUESTS => (0..before).collect(),
         _ => rare(requests, calls),
     };
-    let pairs = repeats(calls);
+    let pairs = if is_race(history, calls, &shown) { Vec::new() } else { repeats(calls) };
     let is_shown = |it: &&[usize; 2]| it.iter().any(|it| shown.contains(it));
     shown.extend(pairs.iter().find(is_shown).or(pairs.first()).into_iter().flatten());
     shown.into_iter().collect()
+}
+
+/// Whether two of these requests began with the same reply and then wrote, in a run without faults.
+fn is_race(history: &History, calls: &[Call], shown: &BTreeSet<usize>) -> bool {
+    let begins = Vec::from_iter(shown.iter().filter_map(|place| {
+        let mut own = calls.iter().filter(|it| it.request == Some(*place));
+        own.next().filter(|_| own.any(|it| !it.writes.is_empty())).map(|it| &it.text)
+    }));
+    BTreeSet::from_iter(&begins).len() < begins.len()
+        && !history.incidents().any(|it| matches!(it.1.event, Event::FaultBegan(_)))
 }
 
 /// Returns the text without its numbers.
