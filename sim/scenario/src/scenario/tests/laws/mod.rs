@@ -279,6 +279,7 @@ length: Scenario::default().length, notes: Default::default(),
             title, explain, seed, duration, backend, lock, shop, load, network,
             faults: Vec::new(), random_faults, judges_lost_lock: max_wait.is_some(), limits, stuck_after, max_wait,
             invariants: Vec::new(), expect, tasks: Vec::new(),
+            sale: None,
             cures: (0..count % 3).map(|number| format!("failure-{number}")).collect(),
         };
         if !scenario.has_readers() && let Some(kinds) = &mut scenario.expect {
