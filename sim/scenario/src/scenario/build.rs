@@ -50,9 +50,7 @@ pub enum Failure {
         fitting: String,
     },
     /// The user's own code has asked the simulated Redis for something that only a real one has.
-    #[error(
-        "the simulated Redis lacks {what}. Real Redis has it, so this test proves nothing: {next_step}"
-    )]
+    #[error("the simulated Redis lacks {what}. Real Redis has it: {next_step}")]
     NotSimulated {
         /// A command, an option or a library of Lua.
         what: String,
@@ -346,12 +344,6 @@ impl Scenario {
             || matches!(self.backend, Some(Backend::Own(_)))
             || !self.invariants.is_empty()
             || self.is_own_sale()
-    }
-
-    /// Whether a run shows exactly the violations that the scenario expects. A scenario without an
-    /// expectation expects none. An expectation may leave out [`NoProgress`](ViolationKind::NoProgress).
-    pub fn is_met_by(&self, verdict: &Verdict) -> bool {
-        ViolationKind::are_expected(verdict.kinds(), self.expect.as_ref())
     }
 
     /// The world of this scenario under a seed, and the plan that it will carry out.
