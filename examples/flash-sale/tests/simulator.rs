@@ -128,7 +128,7 @@ fn zookeeper_needs_the_version_of_the_stock() {
     insta::assert_snapshot!(
         on_zookeeper(false).sweep(0..5).must_find("books").shrunk_to(0).story()
     );
-    on_zookeeper(true).sweep(0..5).must_never("books");
+    on_zookeeper(true).with_faults([Fault::restart(Who::Master)]).sweep(0..1).must_never("books");
 }
 
 #[test]
@@ -167,6 +167,13 @@ fn a_failure_has_a_page_a_diagram_and_a_file_that_fails_again() {
 }
 
 #[test]
+fn a_few_seeds_without_faults_are_too_few_for_a_race() {
+    let sweep = on_one_redis().with_faults([]).sweep(0..2);
+    let check = |it: &Outcome| if it.run.seed < 5 { Ok(()) } else { Err("a race".to_owned()) };
+    fails_with("seed 5", || sweep.must_hold("no race", check));
+}
+
+#[test]
 fn a_job_whose_requests_all_fail_is_no_pass() {
     let sale = on_one_redis()
         .with_clients(2, async |node: Node| Ok(ONE(&node).sadd("tickets", 1).await?));
@@ -193,6 +200,30 @@ fn one_client_is_no_pass() {
 fn a_fault_after_the_sale_is_no_pass() {
     let pause = Fault::pause(Who::Master).after(3 * SECOND).lasting(SECOND);
     is_no_pass(on_one_redis().with_faults([pause]), "the database did not change after");
+}
+
+#[test]
+fn a_promotion_after_the_sale_is_no_pass() {
+    is_no_pass(on_sentinel().with_faults([Fault::failover()]), "Give the shop more stock");
+}
+
+#[test]
+fn the_story_of_a_lock_has_the_request_that_the_pause_has_met() {
+    let sale = without_clients(Scenario::redis(), ONE).with_clients(3, async |node: Node| {
+        let mut set = redis::cmd("SET");
+        set.arg("lock").arg(node.name()).arg("NX").arg("PX").arg(3000);
+        if set.query_async(&mut ONE(&node)).await? {
+            let sold = node.transaction("count", |orders: &mut Orders| orders.len()).await?;
+            if sold < TICKETS {
+                node.transaction("insert", move |orders: &mut Orders| orders.push(sold as i64))
+                    .await?;
+            }
+            let () = ONE(&node).del("lock").await?;
+        }
+        Ok(())
+    });
+    let sale = sale.with_faults([Fault::pause(Who::Holder).lasting(4 * SECOND)]);
+    insta::assert_snapshot!(sale.sweep(0..2).must_find("books").shrunk_to(1).story());
 }
 
 #[test]

@@ -23,7 +23,8 @@
 //! | [`at`](crate::faults::Fault::at), `nth` or `after` | only a pause during the work: at the end of that work, just before a renewal, and between a check of the lock and the write |
 //! | [`exactly`](crate::faults::Fault::exactly) | no other moment |
 //!
-//! Under random faults, `must_never` and `must_hold` run at least 100 seeds, unless the test names a single one.
+//! Under random faults, `must_never` and `must_hold` run at least 100 seeds, unless the test names a single one. So
+//! they do for your own sale without faults.
 //!
 //! A claim passes only if, in some run, the faults had an effect, the clients competed, and the shop sold before and
 //! after the faults wherever a correct one could. If no run was like that, a sweep runs again with more items, time

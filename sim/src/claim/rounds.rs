@@ -240,8 +240,10 @@ impl<'r> Rounds<'r> {
     /// judge that fix.
     #[track_caller]
     fn under_further_seeds(&self, seeds: &RangeInclusive<u64>) -> Option<Ran> {
-        if self.swept.random_faults.is_none() || !self.swept.has_faults() || self.seeds.is_replay()
-        {
+        let draws_faults = self.swept.random_faults.is_some() && self.swept.has_faults();
+        // The races of a user's own requests are a matter of chance too.
+        let draws_races = self.swept.is_own_sale() && self.swept.faults.is_empty();
+        if !draws_faults && !draws_races || self.seeds.is_replay() {
             return None;
         }
         let (first, last) = (*seeds.start(), *seeds.end());

@@ -74,5 +74,5 @@ fn a_double_cancellation_oversells() {
 
 #[test]
 fn only_the_update_that_changes_the_order_gives_the_ticket_back() {
-    sale(Db::cancel_if_open).sweep(0..20).must_never("books");
+    sale(Db::cancel_if_open).sweep(0..100).must_never("books");
 }

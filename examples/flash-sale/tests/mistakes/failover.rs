@@ -52,5 +52,5 @@ fn a_unique_index_on_the_ticket_refuses_the_second_sale() {
             assert!(sold <= 100, "{sold} orders for 100 tickets");
             Ok(())
         });
-    sale.sweep(0..20).must_never("books");
+    sale.with_faults([Fault::failover()]).sweep(0..1).must_never("books");
 }

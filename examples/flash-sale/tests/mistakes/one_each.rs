@@ -51,5 +51,5 @@ fn a_check_outside_the_script_lets_a_customer_buy_twice() {
 #[test]
 fn the_script_checks_and_reserves_in_one_step() {
     let sale = sale(async |node: &Node, customer| reserve_once(&mut redis(node), customer).await);
-    sale.sweep(0..20).must_never("one-each");
+    sale.sweep(0..100).must_never("one-each");
 }

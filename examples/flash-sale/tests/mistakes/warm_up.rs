@@ -48,5 +48,5 @@ fn setnx_leaves_a_running_sale_alone() {
         let left = TICKETS.saturating_sub(count(&node).await?);
         Ok(redis(&node).set_nx("tickets", left).await?)
     });
-    sale.sweep(0..20).must_never("books");
+    sale.sweep(0..100).must_never("books");
 }

@@ -12,6 +12,7 @@ use fencepost_faults::{Plan, show};
 use super::Scenario;
 use crate::evidence::{Evidence, Question, Untested};
 use crate::judge::{Verdict, ViolationKind, holds};
+use crate::own::sale::requests;
 use crate::quiet::is_in_claim;
 use crate::world::history::RecordId;
 use crate::world::{Run, logging};
@@ -163,14 +164,20 @@ impl Outcome {
 impl fmt::Display for Outcome {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Verdict { books, max_holders, unjudged, .. } = &self.verdict;
-        write!(
-            f,
-            "seed {}: {} sold, {} left, {} oversold; the most holders at once: {max_holders}",
-            self.run.seed,
-            books.sold,
-            books.remaining,
-            books.oversold()
-        )?;
+        write!(f, "seed {}: ", self.run.seed)?;
+        if self.sale.is_some() {
+            let all = requests::all(&self.run.history);
+            let successes = all.iter().filter(|it| it.has_succeeded()).count();
+            write!(f, "{successes} of {} requests succeeded", all.len())?;
+        } else {
+            write!(
+                f,
+                "{} sold, {} left, {} oversold; the most holders at once: {max_holders}",
+                books.sold,
+                books.remaining,
+                books.oversold()
+            )?;
+        }
         for (fault, ran) in self.plan.iter().zip(&self.run.faults) {
             match ran.began_at {
                 Some(at) => write!(f, "\nfault at {at}: {}", ran.fault)?,

@@ -25,7 +25,7 @@ use crate::quiet;
 use crate::world::sale::Condition;
 use crate::world::sale::events::{self, *};
 
-const LOOKS_EVERY: Duration = Duration::from_millis(250);
+pub const LOOKS_EVERY: Duration = Duration::from_millis(250);
 /// Long enough for a retry after a short timeout, and for the lease of a short lock.
 const QUIET: Duration = Duration::from_secs(5);
 /// Servers that exchange pings are not well at each look. So only this time without a good look counts.

@@ -3,8 +3,13 @@
 //! The rules are those of the built-in shop. A request that succeeds takes the place of an order.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
+
+use fencepost_core::note::Note;
+use fencepost_faults::{Fault, FaultKind};
 
 use crate::evidence::{Question, Untested};
+use crate::own::sale::LOOKS_EVERY;
 use crate::own::sale::requests::{self, Request, noted};
 use crate::scenario::gaps::{Rule, gap};
 use crate::scenario::{Outcome, Scenario};
@@ -30,7 +35,7 @@ impl Scenario {
         self.faults_had_an_effect(outcome, question)?;
         let fault = self.deciding_fault(outcome);
         if let Some(((fault, began), changed)) = fault.zip(last_change)
-            && changed.elapsed() < began
+            && changed.elapsed() < felt_from(history, fault, began)
         {
             return gap(
                 Untested::SoldOutEarly,
@@ -62,4 +67,15 @@ impl Scenario {
             Some(format!("no request of {names} succeeded{}", error.unwrap_or_default()))
         })
     }
+}
+
+/// Returns from when the note of a change proves that the sale has met a fault. An operator's failover does nothing
+/// before its promotion, and a change is noted up to one look later than it was made.
+fn felt_from(history: &History, fault: &Fault, began: Duration) -> Duration {
+    if fault.kind() != FaultKind::Failover {
+        return began;
+    }
+    let promotions = history.notes().filter(|it| *it.2 == Note::Promoted);
+    let promoted = promotions.map(|it| it.1.at.elapsed()).find(|it| *it >= began);
+    promoted.map_or(began, |it| it + LOOKS_EVERY)
 }

@@ -42,7 +42,10 @@ pub struct Call {
 impl Call {
     /// Whether another request has made one of its writes. Only a write whose result has a number can tell that.
     pub fn repeats(&self, earlier: &Self) -> bool {
-        let is_same = |it: &String| earlier.writes.contains(it) && !it.ends_with("→ 1");
+        // A client takes its lock again and again.
+        let is_usual =
+            |it: &str| it.ends_with("→ 1") || it.ends_with("→ OK") && self.client == earlier.client;
+        let is_same = |it: &String| earlier.writes.contains(it) && !is_usual(it);
         self.request.is_some() && earlier.request.is_some() && self.writes.iter().any(is_same)
     }
 }

@@ -3,7 +3,7 @@
 //! A run with few requests shows them all. Otherwise it shows these:
 //!
 //! * The requests before a sale that goes on as usual. Leaving requests out has proved that no others can replace them.
-//! * Without such a proof, the requests whose calls are rare in this run.
+//! * Without such a proof, the requests whose calls are rare in this run, and those that a fault has met.
 //! * A request that repeats one of their writes, such as the second sale of a ticket. If there is none, the first two
 //!   requests with the same write. After a race without a fault, the story has its cause, and needs no such request.
 
@@ -29,7 +29,7 @@ pub fn requests(history: &History, requests: &[Request<'_>], calls: &[Call]) -> 
     let before = requests.partition_point(|it| Some(it.begin) < faults_end);
     let mut shown: BTreeSet<usize> = match before {
         1..=MOST_REQUESTS => (0..before).collect(),
-        _ => rare(requests, calls),
+        _ => &rare(requests, calls) | &interrupted(history, requests),
     };
     let pairs = if is_race(history, calls, &shown) { Vec::new() } else { repeats(calls) };
     let is_shown = |it: &&[usize; 2]| it.iter().any(|it| shown.contains(it));
@@ -66,7 +66,18 @@ fn rare(requests: &[Request<'_>], calls: &[Call]) -> BTreeSet<usize> {
     kinds.into_values().filter(|it| it.len() <= RARE).flatten().take(MOST_REQUESTS).collect()
 }
 
-/// Returns each two requests with the same write, unless most writes of that kind are the same.
+fn interrupted(history: &History, requests: &[Request<'_>]) -> BTreeSet<usize> {
+    let faults = history.incidents().filter(|it| matches!(it.1.event, Event::FaultBegan(_)));
+    let under_way = faults.flat_map(|(began, _)| {
+        let is_met =
+            move |it: &Request<'_>| it.begin < began && it.end.is_some_and(|end| end.0 > began);
+        (0..requests.len()).filter(move |it| is_met(&requests[*it]))
+    });
+    under_way.take(MOST_REQUESTS).collect()
+}
+
+/// Returns each two requests with the same write, unless most writes of that kind are the same. Those of the database
+/// come first, because a check reads it.
 fn repeats(calls: &[Call]) -> Vec<[usize; 2]> {
     let (mut same, mut alike) = (BTreeMap::<&str, Vec<&Call>>::new(), BTreeMap::<_, usize>::new());
     for call in calls.iter().filter(|it| it.request.is_some()) {
@@ -77,6 +88,7 @@ fn repeats(calls: &[Call]) -> Vec<[usize; 2]> {
     }
     same.retain(|write, calls| 4 * calls.len() <= alike[&kind(write)]);
     let pairs = same.values().flat_map(|it| it.windows(2)).filter(|it| it[1].repeats(it[0]));
-    let pairs = pairs.filter_map(|it| Some([it[0].request?, it[1].request?]));
-    Vec::from_iter(BTreeSet::from_iter(pairs))
+    let pairs =
+        pairs.filter_map(|it| Some((!it[0].is_transaction, [it[0].request?, it[1].request?])));
+    BTreeSet::from_iter(pairs).into_iter().map(|it| it.1).collect()
 }
