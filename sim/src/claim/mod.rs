@@ -23,7 +23,8 @@
 //! | [`at`](crate::faults::Fault::at), `nth` or `after` | only a pause during the work: at the end of that work, just before a renewal, and between a check of the lock and the write |
 //! | [`exactly`](crate::faults::Fault::exactly) | no other moment |
 //!
-//! Under random faults, `must_never` and `must_hold` run at least 100 seeds, unless the test names a single one.
+//! Under random faults, `must_never` and `must_hold` run at least 100 seeds, unless the test names a single one. So
+//! they do for your own sale without faults.
 //!
 //! A claim passes only if, in some run, the faults had an effect, the clients competed, and the shop sold before and
 //! after the faults wherever a correct one could. If no run was like that, a sweep runs again with more items, time
@@ -61,6 +62,7 @@ mod short_work;
 mod story;
 mod tally;
 mod target;
+mod twice;
 
 use std::borrow::Borrow;
 use std::ops::Range;
@@ -259,7 +261,8 @@ impl Sweep {
                 .chain(possible::misplaced_settings(scenario))
                 .chain(scenario.lost_settings());
             panic!(
-                "{kind} must be found, but none of the seeds {seeds} of \"{}\" shows it in {tally}{}",
+                "{} must be found, but none of the seeds {seeds} of \"{}\" shows it in {tally}{}",
+                story::name(scenario, kind),
                 scenario.true_title(),
                 String::from_iter(doubts.map(|it| format!("\n{it}"))),
             );
@@ -305,7 +308,8 @@ impl Sweep {
     pub fn must_never(self, kind: impl Into<ViolationKind>) {
         let kind = kind.into();
         possible::require_for_never(&self.scenario, kind);
-        self.must_hold_of_all(&format!("{kind} must never happen"), Sought::Violation(kind));
+        let name = story::name(&self.scenario, kind);
+        self.must_hold_of_all(&format!("{name} must never happen"), Sought::Violation(kind));
     }
 
     /// Claims that `check` accepts the outcome of every run.
@@ -368,7 +372,8 @@ impl Sweep {
                 "the claim \"{claim}\" about \"{title}\" under the seeds {seeds} proves nothing: {reason}"
             );
         }
-        println!("\"{title}\": no {} in {tally}", about.map_or("failure", ViolationKind::as_str));
+        let name = about.map_or("failure".to_owned(), |it| story::name(scenario, it));
+        println!("\"{title}\": no {name} in {tally}");
         scenario.lost_settings().iter().for_each(|it| println!("{it}"));
         if !scenario.has_faults() && !tally.has_room() {
             println!("No run had a fault.");

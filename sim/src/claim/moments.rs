@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use fencepost_faults::{Fault, HOLDER, REQUESTER, Start, Timing, When};
-use fencepost_search::TASKS_TAKE;
 use fencepost_search::anytime::{Place, openings};
+use fencepost_search::{TASKS_TAKE, sale};
 use fencepost_world::logging;
 
 use super::runs;
@@ -48,6 +48,8 @@ enum Moment {
     BeforeTask(Place),
     /// A release among buyers that come and go. It does harm only by chance, so it comes under each seed.
     LateRelease(u64, Place),
+    /// A message of a user's own sale.
+    Request(sale::Place),
 }
 
 impl Moved {
@@ -115,7 +117,9 @@ pub fn all(scenario: &Scenario, seed: u64, groups: &[Group]) -> Result<Vec<Moved
     let (plan, mut all) = (scenario.written_plan(), Vec::new());
     for group in groups {
         let faults = Vec::from_iter(group.iter().map(|it| (*it, plan[*it].clone())));
-        all.extend(at_events(seed, &faults));
+        if !scenario.is_own_sale() {
+            all.extend(at_events(seed, &faults));
+        }
         all.extend(at_messages(&scenario.clone().with_longest_work(), seed, &faults)?);
         if let [(_, fault)] = &faults[..]
             && let Some(idle) = with_idle_buyers(scenario).filter(|_| holds_up_holder(fault))
@@ -189,6 +193,17 @@ fn at_messages(
     };
     let calm = scenario.without_faults_at(seed, &Vec::from_iter(faults.iter().map(|it| it.0)));
     let calm = logging::muted(true, || runs::run(&calm, seed))?;
+    if scenario.is_own_sale() {
+        let history = &calm.run.history;
+        let moved = sale::openings(history).into_iter().filter_map(|opening| {
+            let strike = |(place, it): &(usize, Fault)| {
+                Some((*place, opening.strike(history, it, wait(it) - wait(first))?))
+            };
+            let faults = faults.iter().map(strike).collect::<Option<_>>()?;
+            Some(Moved { seed, faults, moment: Moment::Request(opening.place) })
+        });
+        return Ok(moved.collect());
+    }
     // A fault that names the holder needs a moment that has one.
     let leading = faults.iter().map(|it| &it.1).find(|it| names_holder(it)).unwrap_or(first);
     let found = openings(&calm.run.history, scenario.opens_after(), &leading.action);

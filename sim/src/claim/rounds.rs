@@ -9,12 +9,12 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use fencepost_scenario::evidence::Untested;
 use fencepost_world::logging;
 
-use super::Seeds;
 use super::later_pauses::LaterPauses;
 use super::moments::{self, Moved};
 use super::runs::{self, Ran, Sought};
 use super::short_work::ShortWork;
 use super::tally::{Change, Tally};
+use super::{Seeds, twice};
 use crate::judge::ViolationKind;
 use crate::scenario::{Outcome, Scenario};
 
@@ -76,6 +76,7 @@ impl<'r> Rounds<'r> {
                 "the claim about \"{title}\" proves nothing: the range of seeds {seeds} is empty"
             );
         };
+        twice::run(&self.swept, *seeds.start());
         // A user's check can rely on the written times, the work and the stock. So where these change, it gets only
         // the runs with a new violation.
         let rejects_worse = |outcome: &Outcome| {
@@ -100,6 +101,9 @@ impl<'r> Rounds<'r> {
         }
         if found.is_none() {
             found = self.short_work.first_failure(worse, self.tally);
+        }
+        if let Some(ran) = &found {
+            twice::repeat(&ran.scenario, &ran.outcome);
         }
         found
     }
@@ -236,8 +240,10 @@ impl<'r> Rounds<'r> {
     /// judge that fix.
     #[track_caller]
     fn under_further_seeds(&self, seeds: &RangeInclusive<u64>) -> Option<Ran> {
-        if self.swept.random_faults.is_none() || !self.swept.has_faults() || self.seeds.is_replay()
-        {
+        let draws_faults = self.swept.random_faults.is_some() && self.swept.has_faults();
+        // The races of a user's own requests are a matter of chance too.
+        let draws_races = self.swept.is_own_sale() && self.swept.faults.is_empty();
+        if !draws_faults && !draws_races || self.seeds.is_replay() {
             return None;
         }
         let (first, last) = (*seeds.start(), *seeds.end());

@@ -12,6 +12,7 @@ use fencepost_faults::{Plan, show};
 use super::Scenario;
 use crate::evidence::{Evidence, Question, Untested};
 use crate::judge::{Verdict, ViolationKind, holds};
+use crate::own::sale::requests;
 use crate::quiet::is_in_claim;
 use crate::world::history::RecordId;
 use crate::world::{Run, logging};
@@ -43,6 +44,8 @@ pub struct Outcome {
     pub(super) fork: Option<(RecordId, NonZeroU64)>,
     /// The scenario, for [`Outcome::oversold`]. Nothing changes it, so a panic cannot leave it broken.
     pub(super) scenario: Option<Arc<AssertUnwindSafe<Scenario>>>,
+    /// The scenario, if it is a user's own sale. Its story needs a replay.
+    pub(super) sale: Option<Arc<AssertUnwindSafe<Scenario>>>,
 }
 
 impl Outcome {
@@ -50,7 +53,7 @@ impl Outcome {
     #[doc(hidden)]
     pub fn of(run: Run, verdict: Verdict) -> Self {
         let plan = run.faults.iter().map(|outcome| outcome.fault.clone()).collect();
-        Self { plan, run, verdict, declared: 0, fork: None, scenario: None }
+        Self { plan, run, verdict, declared: 0, fork: None, scenario: None, sale: None }
     }
 
     /// Returns this run as the longer form of another one, whose random faults it has as its own.
@@ -81,6 +84,7 @@ impl Outcome {
     #[must_use]
     #[track_caller]
     pub fn oversold(&self) -> u64 {
+        assert!(self.sale.is_none(), "only your checks know the books of your own sale");
         let oversold = self.verdict.books.oversold();
         if oversold == 0
             && !is_in_claim()
@@ -160,14 +164,20 @@ impl Outcome {
 impl fmt::Display for Outcome {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Verdict { books, max_holders, unjudged, .. } = &self.verdict;
-        write!(
-            f,
-            "seed {}: {} sold, {} left, {} oversold; the most holders at once: {max_holders}",
-            self.run.seed,
-            books.sold,
-            books.remaining,
-            books.oversold()
-        )?;
+        write!(f, "seed {}: ", self.run.seed)?;
+        if self.sale.is_some() {
+            let all = requests::all(&self.run.history);
+            let successes = all.iter().filter(|it| it.has_succeeded()).count();
+            write!(f, "{successes} of {} requests succeeded", all.len())?;
+        } else {
+            write!(
+                f,
+                "{} sold, {} left, {} oversold; the most holders at once: {max_holders}",
+                books.sold,
+                books.remaining,
+                books.oversold()
+            )?;
+        }
         for (fault, ran) in self.plan.iter().zip(&self.run.faults) {
             match ran.began_at {
                 Some(at) => write!(f, "\nfault at {at}: {}", ran.fault)?,
