@@ -1,7 +1,7 @@
-//! Counts the items that left a stock in Redis without an order, in the runs whose shop has gone on selling.
+//! Counts the items that left a stock in Redis without an order, in the runs where that is no violation.
 
 use fencepost_timeline::words::count;
-use fencepost_world::judge::{Verdict, ViolationKind};
+use fencepost_world::judge::{Verdict, Violation, ViolationKind};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Missing {
@@ -13,7 +13,10 @@ impl Missing {
     pub const NONE: Self = Self { most: 0 };
 
     pub fn add(&mut self, verdict: &Verdict) {
-        if verdict.first(ViolationKind::NoProgress).is_none() && verdict.books.remaining > 0 {
+        let sets_level = |it: &Violation| {
+            matches!(it.kind, ViolationKind::NoProgress | ViolationKind::Undersell)
+        };
+        if !verdict.violations.iter().any(sets_level) && verdict.books.remaining > 0 {
             self.most = self.most.max(verdict.books.missing());
         }
     }

@@ -23,7 +23,7 @@ pub fn effect(scenario: &Scenario, outcome: &Outcome, kinds: &[Kind]) -> &'stati
     if lost_write(scenario, outcome, kinds).is_some() {
         return BRINGS_BACK;
     }
-    if stop(outcome, kinds).is_some() {
+    if kinds.contains(&Kind::NoProgress) && stop(outcome, kinds).is_some() {
         return "stops the sale";
     }
     if takes_two_items(scenario, outcome, kinds) {
