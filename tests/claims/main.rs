@@ -15,6 +15,7 @@ mod first;
 mod first_look;
 mod first_tests;
 mod found;
+mod gaps;
 mod guide_anytime;
 mod guide_pause;
 mod guide_search;
