@@ -45,6 +45,7 @@ mod redis_releases;
 mod redis_stock;
 mod redisson;
 mod redlock;
+mod reload;
 mod replicas;
 mod retries;
 mod roles;

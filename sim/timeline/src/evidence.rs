@@ -8,18 +8,36 @@ use crate::scenario::{Outcome, Scenario};
 use crate::words::count;
 
 /// The words with which the verdict on a run without violations begins.
-pub fn no_violation(outcome: &Outcome) -> &'static str {
-    match &outcome.verdict.books {
+pub fn no_violation(outcome: &Outcome) -> String {
+    let books = &outcome.verdict.books;
+    let found = match books {
         books if books.awaits_sale() => "nothing was oversold so far",
-        books if lacks_pieces(books) => MISSING,
+        books if lacks_pieces(books) => "nothing was oversold",
         _ if outcome.ends_blocked() => "no data was lost",
         _ => "nothing was wrong",
-    }
+    };
+    missing_items(books).map_or_else(|| found.to_owned(), |it| format!("{found}, but {it}"))
 }
 
-pub const MISSING: &str = "nothing was oversold, but some items are neither left nor sold";
+/// Counts the items of a stock in Redis that are gone without an order.
+pub fn missing_items(books: &Books) -> Option<String> {
+    let items = count(books.missing(), "item is", "items are");
+    lacks_pieces(books).then(|| format!("{items} neither left nor sold"))
+}
 
-/// Whether pieces of a stock in Redis are gone without an order. That is no violation.
+/// The same for many runs.
+pub fn missing_items_in(runs: Evidence) -> Option<String> {
+    let items = match runs.most_missing {
+        // An older report has only the seeds.
+        0 => "some items are".to_owned(),
+        most if most > 1 && runs.seeds_with_missing > 1 => format!("up to {most} items are"),
+        most => count(most, "item is", "items are"),
+    };
+    let seeds = count(runs.seeds_with_missing, "seed", "seeds");
+    (runs.seeds_with_missing > 0).then(|| format!("in {seeds}, {items} neither left nor sold"))
+}
+
+/// Whether pieces of a stock in Redis are gone without an order. That is a violation only if a test asks for `undersell`.
 pub const fn lacks_pieces(books: &Books) -> bool {
     books.redis.is_some() && books.missing() > 0
 }

@@ -59,6 +59,9 @@ pub struct Evidence {
     /// The number of runs in which Redis deducted an item that has no order, or lost the stock.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub seeds_with_missing: u64,
+    /// The most such items in one run.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub most_missing: u64,
 }
 
 /// Whether only the requests to the store can show this kind.
@@ -79,6 +82,7 @@ impl Evidence {
             hides_failure: gap.is_some_and(|it| it.hides_failure),
             fenced_off: books.fenced_off,
             seeds_with_missing: u64::from(books.redis.is_some() && books.missing() > 0),
+            most_missing: books.redis.map_or(0, |it| it.missing),
         }
     }
 
@@ -89,6 +93,7 @@ impl Evidence {
         Self {
             fenced_off: self.fenced_off.saturating_add(more.fenced_off),
             seeds_with_missing: self.seeds_with_missing.saturating_add(more.seeds_with_missing),
+            most_missing: self.most_missing.max(more.most_missing),
             ..std::cmp::max_by_key(self, more, weight)
         }
     }

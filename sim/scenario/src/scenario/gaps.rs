@@ -266,7 +266,9 @@ impl Scenario {
             Question::About(kind) => {
                 verdict.why_untested(kind).map_or(Ok(()), |why| gap(Untested::CannotShow, why))
             }
-            Question::AsExpected => Ok(()),
+            Question::AsExpected => {
+                require(self.cannot_show(verdict).is_none(), Untested::TooShort)
+            }
             Question::Anything => {
                 let outlasts_run = |it: &FaultOutcome| {
                     let left = |at: SimTime| self.current_duration().saturating_sub(at.elapsed());

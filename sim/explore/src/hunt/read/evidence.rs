@@ -58,6 +58,7 @@ impl StoredEvidence {
             hides_failure: counts.offers_sold_piece,
             fenced_off: counts.fenced_off,
             seeds_with_missing: counts.seeds_with_missing,
+            most_missing: 0,
         }
     }
 }
