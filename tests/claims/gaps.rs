@@ -42,7 +42,6 @@ fn each_lack_has_its_reason_for_commands_and_for_assertions() {
     // Each buyer's token outdates that of the other, until one of them is gone.
     let starved = Scenario::redis().with_buyers(2).with_lease(SECOND).with_work(3 * SECOND);
     let starved = starved.with_token(TokenFrom::Store);
-    let two_steps = Scenario::redis().with_lock(Recipe::SetnxExpire(Default::default()));
     for (sale, lack) in [
         (
             sale().but(|s| s.shop.stock = 0).with_faults([at(0, Fault::restart(Who::Master))]),
@@ -54,7 +53,7 @@ fn each_lack_has_its_reason_for_commands_and_for_assertions() {
         (lasting(15, sale().with_faults([crash(), crash().nth(99)])), FaultNeverFired),
         (sale().but(|s| s.shop.stock = 2).with_faults([late]), SoldOutEarly),
         (sale().with_buyers(1), NoRival),
-        (lasting(9, two_steps.with_faults([crash().at(When::KeySet).nth(9)])), Blocked),
+        (lasting(9, sale().with_lease(8 * SECOND).with_faults([crash().nth(2)])), Blocked),
         (lasting(14, sale().with_faults([stalls])), NotSelling),
         (starved.with_faults([at(30, Fault::power_loss(Who::Node("buyer-2")))]), NotSelling),
     ] {
@@ -67,7 +66,8 @@ fn each_lack_has_its_reason_for_commands_and_for_assertions() {
 #[test]
 fn a_lease_has_to_end_within_a_run_of_random_faults() {
     let sale = |lease: u32| {
-        let sale = Scenario::redis().under(&[FaultKind::Delay], 6).with_lease(lease * SECOND);
+        let sale =
+            Scenario::redis().under(&[FaultKind::DropConnection], 6).with_lease(lease * SECOND);
         lasting(15, sale)
     };
     for question in [Anything, About(Oversell)] {

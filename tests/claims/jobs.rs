@@ -17,7 +17,7 @@ fn mutual_exclusion_alone_lets_every_node_run_a_short_job() {
             s.title = format!("A job under {}", lock.as_str());
             s.backend = Backend::list().iter().find(|backend| lock.fits(Some(backend))).cloned();
             s.lock = lock.clone();
-            s.shop.stock = 10;
+            (s.shop.stock, s.shop.buyers) = (10, lock.permits() as u16 + 1);
             s.duration = Duration::from_secs(45);
             let mut schedule = Schedule::default();
             schedule.every = Duration::from_secs(20);

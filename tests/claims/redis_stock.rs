@@ -235,11 +235,8 @@ fn one_run_that_ends_with_a_sold_item_on_offer_keeps_a_hunt_from_holding() {
         let outcome = outcome_of(&it);
         Evidence::of(&outcome.verdict.books, it.gap(&outcome, Question::Anything).as_ref())
     });
-    assert_eq!(cured.judge(false, []), Judgement::Pass);
-    assert_eq!(
-        cured.plus(short).judge(false, []).untested(),
-        Some(evidence::Untested::NoLaterSale)
-    );
+    assert_eq!(cured.judge(false), Judgement::Pass);
+    assert_eq!(cured.plus(short).judge(false).untested(), Some(evidence::Untested::NoLaterSale));
 }
 
 #[test]

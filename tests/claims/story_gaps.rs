@@ -204,6 +204,9 @@ impl Story<'_> {
             ViolationKind::TwoHolders => vec!["still believe", kind.row().clause],
             ViolationKind::TokenRegression => vec!["has the higher token", kind.row().clause],
             ViolationKind::StuckLock => vec!["the lock until", kind.row().clause],
+            ViolationKind::NoProgress | ViolationKind::Undersell => {
+                vec!["nobody can buy", "the sale stops", kind.row().clause]
+            }
             _ => vec![kind.row().clause],
         }));
         if Level::of(kinds.clone()) == Level::Overlaps {

@@ -13,6 +13,9 @@ use crate::judge::{Books, ViolationKind};
 use crate::scenario::{Outcome, Scenario};
 use crate::world::history::History;
 
+/// A kind of fault that so many runs have planned in vain cannot strike in this scenario. In fewer runs, that is chance.
+const ENOUGH_TRIES: u64 = 20;
+
 pub struct Tally<'s> {
     scenario: &'s Scenario,
     /// A user's own check is judged as one about the books.
@@ -131,7 +134,17 @@ impl<'s> Tally<'s> {
     /// Returns the result, given that no run has failed.
     pub fn judgement(&self) -> Judgement {
         let counts = self.counts();
-        counts.evidence().judge(false, counts.random.values().copied())
+        let mut evidence = counts.evidence();
+        if evidence.is_tested && !self.kinds_in_vain(&counts).is_empty() {
+            (evidence.is_tested, evidence.untested) = (false, Some(Untested::FaultNeverFired));
+        }
+        evidence.judge(false)
+    }
+
+    /// Returns the kinds of random faults that the test has named, and that can do nothing in its scenario.
+    fn kinds_in_vain(&self, counts: &Counts) -> Vec<String> {
+        let in_vain = counts.random.iter().filter(|it| it.1.0 >= ENOUGH_TRIES && it.1.1 == 0);
+        in_vain.filter(|_| self.scenario.names_kinds()).map(|it| format!("`{}`", it.0)).collect()
     }
 
     /// Says what the runs lack, and what to change.
@@ -147,11 +160,7 @@ impl<'s> Tally<'s> {
                 return format!("{}. In one of them, {detail}", reason.in_words());
             }
             Some(detail) => detail.clone(),
-            None => {
-                let in_vain = counts.random.iter().filter(|it| it.1.1 == 0);
-                let kinds = Vec::from_iter(in_vain.map(|it| format!("`{}`", it.0))).join(" or ");
-                format!("no random {kinds} had an effect")
-            }
+            None => format!("no random {} had an effect", self.kinds_in_vain(&counts).join(" or ")),
         };
         match advice(reason, self.scenario.is_own_sale()) {
             Some(advice) => format!("{detail}. {advice}"),

@@ -145,7 +145,7 @@ fn each_command_exits_with_4_if_it_is_inconclusive() {
 
 #[test]
 fn an_interrupted_hunt_never_holds() {
-    let calm = "hunt paused-holder --set faults.1.for=1s --set expect.violations=[] --seeds 2";
+    let calm = "hunt paused-holder --set faults.1.for=1s --set expect.violations=[] --seeds 4";
     let mut report = json(&line(&format!("{calm} --format json")));
     assert_eq!(report["level"], "holds");
     (report["asked"], report["interrupted"]) = ("0..9".into(), true.into());

@@ -52,7 +52,7 @@ fn check_never_says_that_unused_servers_hold() {
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn check_finds_the_lost_deduction_and_advises_the_update() {
     let done = line("check conditional-update@sentinel --set stock_in=redis");
-    let answer = stdout(&done);
+    let answer = Vec::from_iter(stdout(&done).split_whitespace()).join(" ");
     assert!(answer.contains("brings a sold item back"), "{answer}");
     assert!(answer.contains("Fix: let a conditional `UPDATE`"), "{answer}");
     assert!(answer.contains("SET stock :items KEEPTTL"), "{answer}");

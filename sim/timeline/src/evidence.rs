@@ -68,5 +68,5 @@ pub fn untested_by(scenario: &Scenario, outcome: &Outcome) -> Option<Untested> {
     let is_expected = scenario.expect.is_some() || is_task && scenario.faults.is_empty();
     let question = if is_expected { Question::AsExpected } else { Question::Anything };
     let evidence = Evidence::of(&outcome.verdict.books, scenario.gap(outcome, question).as_ref());
-    evidence.judge(!outcome.verdict.violations.is_empty(), []).untested()
+    evidence.judge(!outcome.verdict.violations.is_empty()).untested()
 }

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use fencepost::prelude::Reload;
 use fencepost::scenario::{Outcome, Scenario};
 use fencepost_core::note::Note;
 use fencepost_core::shop::Conversion;
@@ -130,8 +131,11 @@ fn the_corpus_as_operation_histories() {
         } else {
             0
         };
-        // The history leaves the commands for a stock in Redis out.
+        // The history leaves the commands for a stock in Redis out. It has the reads of the store for a reload.
         let seen = if scenario.redis_stock().is_some() { 0 } else { seen };
+        let of_reloads = notes().filter(|note| matches!(note, Note::StockServed { .. })).count();
+        let looked =
+            if scenario.shop.lock_use.reload == Reload::Never { looked } else { of_reloads };
         let read = count("read", Kind::Ok);
         assert!((seen..=seen + looked).contains(&read), "{name}: {read} read, {seen} seen");
         let repeated = history.iter().filter(|operation| operation.repeated).count();

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use fencepost_explore::catalogue::{CureEntry, KnownLock, Need, catalogue};
 use fencepost_faults::show;
+use fencepost_scenario::scenario::Recipe;
 
 use crate::question::Question;
 use crate::question::assume::Assumed;
@@ -102,7 +103,11 @@ fn applies_to(entry: &CureEntry, question: &Question) -> bool {
         Need::StockInRedis => is_only_in_redis,
         Need::LockedStockInRedis => is_only_in_redis && scenario.lock.is_lock(),
         Need::Filter => scenario.redis_stock().is_some_and(|it| it.is_filter),
-        Need::Retries => repeats_requests,
+        // A repeated write of the stock needs a token or a version in any case, and a version makes it harmless.
+        Need::Retries => {
+            repeats_requests
+                && (scenario.redis_stock().is_some() || scenario.lock == Recipe::ConditionalUpdate)
+        }
         // A `SET` has no room for an id.
         Need::RetriesInRedis => repeats_requests && scenario.is_script_in_redis(),
         Need::Processes => scenario.backend.as_ref().and_then(|it| it.processes()) > Some(1),
@@ -253,11 +258,16 @@ mod tests {
             ("django-pglock", None, "backend.replicas=1"),
             ("redis-py", Some("redis"), "backend.maxmemory_policy=allkeys-lru"),
             ("redis-py", None, "stock_in=redis"),
+            ("redis-py", None, "stock_in=redis-and-store"),
+            ("none", Some("redis"), "stock_in=redis"),
+            ("conditional-update", None, "shop.retries=1"),
+            ("conditional-update", Some("redis"), "stock_in=redis shop.retries=1"),
             ("redis-py", None, "shop.commit=after-release"),
             ("jvm", None, "backend.processes=2"),
         ] {
             let on = on.and_then(Backend::named);
-            questions.push(Question::about(name, on.as_ref(), &[setting.to_owned()]).unwrap());
+            let settings = Vec::from_iter(setting.split(' ').map(str::to_owned));
+            questions.push(Question::about(name, on.as_ref(), &settings).unwrap());
         }
         let offered: Vec<Cure> =
             questions.iter().flat_map(|it| cures(it, &Assumed::default())).collect();

@@ -23,8 +23,7 @@ impl HuntReport {
     pub fn untested(&self) -> Option<Untested> {
         let uncounted =
             Evidence { untested: Some(Untested::SalesNotCounted), ..Evidence::default() };
-        let faults = self.faults.values().map(|runs| (runs.planned, runs.fired));
-        let judgement = self.evidence.unwrap_or(uncounted).judge(self.has_findings(), faults);
+        let judgement = self.evidence.unwrap_or(uncounted).judge(self.has_findings());
         judgement.untested().filter(|_| self.seeds > 0)
     }
 }

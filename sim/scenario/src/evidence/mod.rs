@@ -11,9 +11,6 @@ use serde::{Deserialize, Serialize};
 pub use self::untested::Untested;
 use crate::judge::{Books, ViolationKind};
 
-/// A kind of fault that so many runs have planned in vain cannot strike in this scenario. In fewer runs, that is chance.
-const ENOUGH_TRIES: u64 = 20;
-
 /// What the runs are to show.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Question {
@@ -98,22 +95,11 @@ impl Evidence {
         }
     }
 
-    /// Returns the result. `faults` has, for each kind of fault, the number of runs that have planned one, and the
-    /// number of those in which it had an effect.
-    pub fn judge(
-        self,
-        has_failed: bool,
-        faults: impl IntoIterator<Item = (u64, u64)>,
-    ) -> Judgement {
-        let is_in_vain = |(planned, fired)| planned >= ENOUGH_TRIES && fired == 0;
-        if has_failed {
-            Judgement::Failure
-        } else if !self.is_tested {
-            Judgement::NotJudged(self.untested.unwrap_or(Untested::NothingSold))
-        } else if faults.into_iter().any(is_in_vain) {
-            Judgement::NotJudged(Untested::FaultNeverFired)
-        } else {
-            Judgement::Pass
+    pub fn judge(self, has_failed: bool) -> Judgement {
+        match (has_failed, self.is_tested) {
+            (true, _) => Judgement::Failure,
+            (false, true) => Judgement::Pass,
+            (false, false) => Judgement::NotJudged(self.untested.unwrap_or(Untested::NothingSold)),
         }
     }
 }
@@ -139,7 +125,7 @@ mod tests {
         let all = runs.iter().copied().map(run);
         let evidence = all.clone().fold(Evidence::default(), Evidence::plus);
         assert_eq!(evidence, all.rev().fold(Evidence::default(), Evidence::plus));
-        evidence.judge(false, [])
+        evidence.judge(false)
     }
 
     #[test]
@@ -162,13 +148,6 @@ mod tests {
     #[test]
     fn no_run_is_no_pass_and_a_failure_needs_no_evidence() {
         assert!(judged(&[]).untested().is_some());
-        assert_eq!(Evidence::default().judge(true, []), Judgement::Failure);
-    }
-
-    #[test]
-    fn a_kind_of_fault_may_miss_a_few_runs_but_not_many() {
-        let judged = |planned, fired| run(None).judge(false, [(50, 50), (planned, fired)]);
-        assert_eq!([judged(19, 0), judged(20, 1)], [Judgement::Pass; 2]);
-        assert_eq!(judged(20, 0), Judgement::NotJudged(Untested::FaultNeverFired));
+        assert_eq!(Evidence::default().judge(true), Judgement::Failure);
     }
 }

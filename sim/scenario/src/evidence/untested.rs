@@ -14,7 +14,7 @@ pub enum Untested {
     UnusedServers,
     NoFaultTried,
     NoFaultFired,
-    /// One of the scenario's own faults, or a kind of random fault, had no effect.
+    /// One of the scenario's own faults, or a kind of random fault that a test names, had no effect.
     FaultNeverFired,
     /// The shop was sold out before a fault began.
     SoldOutEarly,

@@ -57,6 +57,14 @@ impl Scenario {
         self.faults.iter().map(|it| self.fitted(it)).collect()
     }
 
+    /// Whether the author has chosen among the kinds of random faults.
+    #[doc(hidden)]
+    pub fn names_kinds(&self) -> bool {
+        self.random_faults.as_ref().is_some_and(|it| {
+            it.kinds != self.stage().kinds() && it.kinds != self.kinds_to_draw(it.on)
+        })
+    }
+
     /// Whether a run can have any fault.
     #[doc(hidden)]
     pub fn has_faults(&self) -> bool {

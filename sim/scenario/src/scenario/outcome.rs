@@ -112,7 +112,7 @@ impl Outcome {
             // One seed of many may draw harmless faults. It still has to sell, and to await a stale write.
             gap.take_if(|it| it.reason != Untested::NothingSold && it.reason < Untested::TooShort);
         }
-        let judgement = Evidence::of(&self.verdict.books, gap.as_ref()).judge(false, []);
+        let judgement = Evidence::of(&self.verdict.books, gap.as_ref()).judge(false);
         let of_gap = judgement.untested().and(gap).map(|it| match it.reason {
             Untested::CannotShow if !it.hides_failure => {
                 format!("{}. A `sweep` waits for that write, if each fault has an end", it.detail)
