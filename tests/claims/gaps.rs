@@ -96,6 +96,15 @@ fn a_shop_without_its_only_server_or_its_store_need_not_sell_but_may_be_stuck() 
 }
 
 #[test]
+fn a_shop_without_a_lock_has_to_come_back_and_a_sweep_waits_for_that() {
+    let script = Scenario::redis().with_lock(Recipe::ConditionalUpdate).with_buyers(2);
+    let outage = Fault::restart(Who::Store).lasting(70 * SECOND).exactly();
+    let sale = script.with_faults([outage]);
+    assert_eq!(reason(&sale, Question::AsExpected), Some(NotSelling));
+    sale.sweep(0..1).must_never(Oversell);
+}
+
+#[test]
 fn one_lock_cannot_show_a_deadlock() {
     let sale = lasting(40, sale());
     let gap = sale.gap(&sale.run(0).unwrap(), About(Deadlock)).unwrap();

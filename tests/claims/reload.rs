@@ -1,6 +1,7 @@
 //! Items of a stock in Redis can stay unsold. A reload from the database brings them back, and is safe only if the database
 //! decides each sale.
 
+use fencepost::faults::Action;
 use fencepost::judge::Level;
 use fencepost::judge::ViolationKind::{NoProgress, Oversell, Undersell};
 use fencepost::prelude::*;
@@ -142,7 +143,7 @@ fn a_first_test_of_a_script_finds_both_failures_and_passes_with_the_fix() {
     }
 }
 
-/// A run that has not sold out goes on with the same faults, unless one of them never ends.
+/// A run that has not sold out goes on with the same faults, unless one of them never ends, or its effect outlasts that time.
 fn sells_each_item_once(hunt: &str) {
     let sale = of_corpus(hunt);
     sale.clone().sweep(0..20).must_hold("the shop sells each item once", |short| {
@@ -150,7 +151,11 @@ fn sells_each_item_once(hunt: &str) {
         let is_sold_out = |it: &Outcome| it.verdict.books.sold == sale.shop.stock;
         let (mut longer, mut later) = (sale.clone(), None);
         (longer.faults, longer.random_faults) = (short.plan.clone(), None);
-        let can_recover = short.plan.iter().all(has_end);
+        // A cluster notes failures by the wall clock. After that clock is set back, it waits until that time has come again.
+        let sets_server_back = |it: &Fault| {
+            matches!(&it.action, Action::ClockJump { node, by_nanos } if node.starts_with("redis-") && by_nanos.abs() > 300_000_000_000)
+        };
+        let can_recover = short.plan.iter().all(has_end) && !(hunt.ends_with("cluster") && short.plan.iter().any(sets_server_back));
         for seconds in [120, 600] {
             if can_recover && !is_sold_out(later.as_ref().unwrap_or(short)) {
                 longer.duration = Duration::from_secs(seconds);

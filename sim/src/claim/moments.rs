@@ -68,9 +68,15 @@ impl Moved {
 /// The owner of a reentrant lock has the same name in each hold, so its late release can remove its next lock. It has
 /// to come back at the right time, which a buyer that orders without a break never does.
 fn with_idle_buyers(scenario: &Scenario) -> Option<Scenario> {
-    let lease = scenario.granted_lease().filter(|_| scenario.lock.is_reentrant())?;
+    let lease = scenario
+        .granted_lease()
+        .filter(|_| scenario.lock.is_reentrant() && scenario.lock.permits() == 1)?;
     let mut idle = scenario.clone().with_longest_work();
     idle.shop.buyer.browse = (Duration::ZERO, lease.saturating_mul(2));
+    // Each further rival makes it less likely that the lock is free when its owner is back. Other faults may name one.
+    if scenario.faults.len() == 1 && scenario.random_faults.is_none() && !scenario.has_readers() {
+        idle.shop.buyers = idle.shop.buyers.min(2);
+    }
     (scenario.shop.buyer.browse == Shop::default().buyer.browse).then_some(idle)
 }
 
@@ -80,6 +86,7 @@ fn holds_up_holder(fault: &Fault) -> bool {
         && fault.length.is_some()
         && !fault.counts_from_message
         && names_holder(fault)
+        && fault.action.nodes().iter().all(|it| !it.starts_with("buyer-"))
 }
 
 fn names_holder(fault: &Fault) -> bool {

@@ -283,7 +283,13 @@ impl<'r> Rounds<'r> {
         let busy = self.written.clone().with_busy_shop();
         let shop =
             if self.relies_on_shop(&busy, *seeds.start()) { self.written.clone() } else { busy };
-        let roomy = shop.with_faults_and_time().swept_for(sought.kind());
+        let mut roomy = shop.with_faults_and_time();
+        if matches!(untested, Some(Untested::Blocked | Untested::NotSelling))
+            && !roomy.is_own_sale()
+        {
+            roomy = roomy.with_time_to_recover();
+        }
+        let roomy = roomy.swept_for(sought.kind());
         if roomy == self.swept {
             return None;
         }

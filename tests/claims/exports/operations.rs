@@ -4,8 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost::prelude::Reload;
 use fencepost::scenario::{Outcome, Scenario};
+use fencepost_core::message::Message;
 use fencepost_core::note::Note;
 use fencepost_core::shop::Conversion;
+use fencepost_core::shop::protocol::ShopRequest;
 use fencepost_report as report;
 use fencepost_world::judge::holds;
 use serde::Deserialize;
@@ -133,7 +135,13 @@ fn the_corpus_as_operation_histories() {
         };
         // The history leaves the commands for a stock in Redis out. It has the reads of the store for a reload.
         let seen = if scenario.redis_stock().is_some() { 0 } else { seen };
-        let of_reloads = notes().filter(|note| matches!(note, Note::StockServed { .. })).count();
+        let of_reloads = outcome
+            .run
+            .history
+            .messages()
+            .iter()
+            .filter(|it| matches!(it.message, Message::Shop(ShopRequest::Read { .. })))
+            .count();
         let looked =
             if scenario.shop.lock_use.reload == Reload::Never { looked } else { of_reloads };
         let read = count("read", Kind::Ok);

@@ -223,6 +223,9 @@ impl Scenario {
             return Ok(());
         }
         require(!outcome.ends_blocked(), Untested::Blocked)?;
+        if !self.lock.is_lock() && ends_without_answers(outcome) {
+            return gap(Untested::NotSelling, "the last orders of the run got no answer");
+        }
         let is_asked = question != Question::AsExpected && outcome.verdict.books.sold > 0;
         let Some((fault, began)) = self.deciding_fault(outcome).filter(|_| is_asked) else {
             return Ok(());
@@ -336,6 +339,19 @@ const fn is_sale(note: &Note) -> bool {
 
 fn sales(history: &History) -> impl Iterator<Item = Duration> {
     history.notes().filter(|it| is_sale(it.2)).map(|it| it.1.at.elapsed())
+}
+
+/// Buyers without a lock never wait for one. Their orders fail instead, and each of them tries again.
+fn ends_without_answers(outcome: &Outcome) -> bool {
+    let mut unanswered = Vec::new();
+    for (_, record, note) in outcome.run.history.notes() {
+        match note {
+            Note::OrderUnknown { .. } => unanswered.push(record.node),
+            Note::OrderPlaced { .. } | Note::SoldOut { .. } => unanswered.clear(),
+            _ => {}
+        }
+    }
+    unanswered.len() > BTreeSet::from_iter(&unanswered).len()
 }
 
 /// A shop whose stock is lost also says "sold out", but it is stuck.

@@ -12,6 +12,9 @@ const KINDS: [FaultKind; 4] =
     [FaultKind::Pause, FaultKind::Crash, FaultKind::Partition, FaultKind::Failover];
 const MOST_FAULTS: u32 = 6;
 
+/// A buyer backs off for up to two minutes, and then needs the lock.
+const RECOVERY: Duration = Duration::from_secs(180);
+
 impl Scenario {
     /// Whether most random faults would find the shop sold out, because it has the one item of [`Scenario::default`].
     #[doc(hidden)]
@@ -34,6 +37,14 @@ impl Scenario {
         }
         let now = self.current_duration();
         self.duration = self.needed_time().clamp(now, now.saturating_add(PATIENCE));
+        self
+    }
+
+    /// Returns the scenario with time for buyers that back off after a long outage.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_time_to_recover(mut self) -> Self {
+        self.duration = self.current_duration().saturating_add(RECOVERY);
         self
     }
 
