@@ -218,8 +218,10 @@ fn missed_by_plain_tests(cases: std::ops::Range<u64>) -> Vec<String> {
     let (mut tried, mut missed) = (0, Vec::new());
     for case in cases.clone() {
         let sale = drawn_sale(case);
-        let check = Check::new(Question::of_file("sale", &sale.to_toml(), &[]).unwrap());
-        let report = check.troubles(&mut |_| std::ops::ControlFlow::Continue(())).unwrap();
+        let check =
+            Check::new(Question::of_file("sale", &sale.to_toml(), &[]).expect("a question"));
+        let report =
+            check.troubles(&mut |_| std::ops::ControlFlow::Continue(())).expect("a report");
         let master =
             if sale.lock.as_str() == "redlock" { Who::Node("redis-1") } else { Who::Master };
         let margins = report.margins.iter().filter_map(|it| {
@@ -228,7 +230,7 @@ fn missed_by_plain_tests(cases: std::ops::Range<u64>) -> Vec<String> {
         });
         let losses = report.cases.iter().filter(|it| it.level == Level::LosesData);
         let losses = losses.filter_map(|it| {
-            let faults = &report.run(it.name).unwrap().faults;
+            let faults = &report.run(it.name).expect("its run").faults;
             let fault = fault_for(it.name, faults[0].length, master)?;
             // An outage can hit several servers at once.
             let alike = Vec::from_iter(faults.iter().filter(|it| it.kind() == fault.kind()));

@@ -8,7 +8,7 @@ use fencepost_scenario::evidence::Untested::{self, *};
 const SECOND: Duration = Duration::from_secs(1);
 
 fn reason(sale: &Scenario, question: Question) -> Option<Untested> {
-    sale.gap(&sale.run(0).unwrap(), question).map(|it| it.reason)
+    sale.gap(&sale.run(0).expect("it runs"), question).map(|it| it.reason)
 }
 
 fn crash() -> Fault {

@@ -11,7 +11,7 @@ fn flash_sale(buyers: u16, is_focused: bool) -> Scenario {
          lock = {{ recipe = 'conditional-update', stock_in = 'redis' }}\n\
          shop = {{ stock = 100, buyers = {buyers} }}\nrandom_faults = {{ max = 3, focused = {is_focused} }}"
     );
-    Scenario::from_toml("sale", &text).unwrap()
+    Scenario::from_toml("sale", &text).expect("a scenario")
 }
 
 #[test]

@@ -7,12 +7,13 @@ use fencepost_stories::of_corpus;
 
 /// Shrinks a run, and reads its file again.
 fn file_of(sale: Scenario, seed: u64, kind: ViolationKind) -> Scenario {
-    let shrunk = Shrink::new(sale, seed).kind(kind).carry_out().unwrap().expect("a violation");
-    Scenario::from_toml("small", &shrunk.regression_test().to_toml()).unwrap()
+    let shrunk =
+        Shrink::new(sale, seed).kind(kind).carry_out().expect("it runs").expect("a violation");
+    Scenario::from_toml("small", &shrunk.regression_test().to_toml()).expect("a scenario")
 }
 
 fn passes(file: &Scenario) -> bool {
-    file.is_met_by(&file.run(file.seed).unwrap().verdict)
+    file.is_met_by(&file.run(file.seed).expect("it runs").verdict)
 }
 
 #[test]

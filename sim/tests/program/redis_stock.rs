@@ -64,7 +64,7 @@ fn answer_with_a_working_fix(arguments: &str) -> String {
     let answer = stdout(&line(&format!("check {arguments}"))).replace(" \\\n", "");
     let (_, fixed) =
         answer.split_once("and passes:\n  fencepost ").unwrap_or_else(|| panic!("{answer}"));
-    let fixed = line(&fixed.lines().next().unwrap().replace('\'', ""));
+    let fixed = line(&fixed.lines().next().expect("a command").replace('\'', ""));
     assert_eq!(fixed.status.code(), Some(0), "{}", stdout(&fixed));
     Vec::from_iter(answer.split_whitespace()).join(" ")
 }
