@@ -38,6 +38,7 @@ mod memory;
 mod moments;
 mod place;
 pub mod sale;
+pub mod sale_kinds;
 mod search;
 mod spot;
 mod strategy;

@@ -52,16 +52,40 @@ pub struct Place {
 }
 
 impl Opening {
+    /// Whether a master has made a write here, and no replica has it.
+    pub fn is_before_replication(&self) -> bool {
+        self.event == UNREPLICATED_DEDUCTION
+    }
+
+    /// Whether this is the first message of its kind.
+    pub const fn is_first(&self) -> bool {
+        self.place.step == 0
+    }
+
+    /// Returns a fault whose first node has changed places with the client or the server of this message.
+    pub fn aim(&self, history: &History, fault: &Fault) -> Option<Fault> {
+        let target = *fault.action.nodes().first()?;
+        let own = match role_of(history, target) {
+            Some(Role::Client) => &self.client,
+            Some(Role::Server) => self.server.as_ref()?,
+            _ => target,
+        };
+        let action = fault.action.renamed(|it| match it {
+            _ if it == target => own.to_owned(),
+            _ if it == own => target.to_owned(),
+            _ => it.to_owned(),
+        });
+        self.strike(history, &Fault { action, ..fault.clone() }, Duration::ZERO)
+    }
+
     /// Returns a fault that begins this much later. `None` for a fault of a client at a write that no replica has.
     pub fn strike(&self, history: &History, fault: &Fault, after: Duration) -> Option<Fault> {
         let name =
             |it: &str| if [HOLDER, REQUESTER].contains(&it) { &self.client } else { it }.to_owned();
         let action = fault.action.renamed(name);
         // That moment cuts the replication while the fault lasts, which only a fault of a server may do.
-        let is_outside = |name: &String| {
-            let node = (0..).map(NodeId).zip(&history.nodes).find(|it| it.1 == name);
-            matches!(node.and_then(|it| history.role(it.0)), Some(Role::Client | Role::Store))
-        };
+        let is_outside =
+            |name: &String| matches!(role_of(history, name), Some(Role::Client | Role::Store));
         let is_of_server = !action.sides().0.iter().all(is_outside) && !fault.is_instant();
         let is_of_links = matches!(action, Action::Delay { .. } | Action::HoldMessage { .. });
         if self.event == UNREPLICATED_DEDUCTION && (!is_of_server || is_of_links) {
@@ -71,6 +95,12 @@ impl Opening {
         let trigger = Trigger { node, event, nth: self.nth, after };
         Some(Fault { start: Start::When(trigger), action, ..fault.without_timing() })
     }
+}
+
+/// Returns the role of the node with this name.
+pub fn role_of(history: &History, name: &str) -> Option<Role> {
+    let (node, _) = (0..).map(NodeId).zip(&history.nodes).find(|it| it.1 == name)?;
+    history.role(node)
 }
 
 /// The openings of one request, each with the name of its message.
@@ -109,6 +139,7 @@ fn requests(history: &History) -> Vec<Request> {
     // For each client: the place of its request, the name of its last message, and its server.
     let mut current = vec![(0, String::new(), None); history.nodes.len()];
     let mut counts = BTreeMap::<_, u32>::new();
+    let has_replicas = history.nodes.iter().any(|it| role_of(history, it) == Some(Role::Replica));
     for record in history.records() {
         let (client, event) = match record.event {
             Event::Sent(sent) => {
@@ -117,6 +148,14 @@ fn requests(history: &History) -> Vec<Request> {
                 let (_, name, server) = &mut current[usize::from(client.0)];
                 if sent.from == client {
                     *name = name_of(&sent.message);
+                }
+                // In a cluster, the same command for two keys can need two masters.
+                if event == COMMAND_SENT && has_replicas {
+                    *name = format!(
+                        "{name} {} on {}",
+                        family_of_key(&sent.message),
+                        history.name(sent.to)
+                    );
                 }
                 if event == COMMAND_SENT {
                     *server = Some(history.name(sent.to).to_owned());
@@ -148,7 +187,7 @@ fn requests(history: &History) -> Vec<Request> {
 }
 
 /// Two scripts are two kinds of messages.
-fn name_of(message: &Message) -> String {
+pub(crate) fn name_of(message: &Message) -> String {
     let name = message.name().to_lowercase();
     match message {
         Message::Redis(words) if name.starts_with("eval") && words.len() > 1 => {
@@ -156,6 +195,14 @@ fn name_of(message: &Message) -> String {
         }
         _ => name,
     }
+}
+
+/// Returns the key of a command without its number or id: `order` for `order:7f3a`.
+fn family_of_key(message: &Message) -> String {
+    let Message::Redis(words) = message else { return String::new() };
+    let key = words.get(1).map(|it| String::from_utf8_lossy(it)).unwrap_or_default();
+    let parts = key.split(|it: char| !it.is_ascii_alphanumeric());
+    parts.take_while(|it| !it.contains(|it: char| it.is_ascii_digit())).take(2).collect()
 }
 
 /// Returns each single fault of the table at each opening of a run without faults, the short ones first.

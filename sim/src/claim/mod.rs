@@ -24,7 +24,8 @@
 //! | [`exactly`](crate::faults::Fault::exactly) | no other moment |
 //!
 //! Under random faults, `must_never` and `must_hold` run at least 100 seeds, unless the test names a single one. So
-//! they do for your own sale without faults.
+//! they do for your own sale without faults. In your own sale, a sweep then aims up to 100 of its random faults at your
+//! messages, and repeats some runs as [long ones](Scenario::with_clients).
 //!
 //! A claim passes only if, in some run, the faults had an effect, the clients competed, and the shop sold before and
 //! after the faults wherever a correct one could. If no run was like that, a sweep runs again with more items, time
@@ -45,8 +46,10 @@
 //!
 //! [`Sweep::must_find`] tries its own seeds first, because the variable may be meant for another claim.
 
+mod aimed;
 mod failing;
 mod later_pauses;
+mod longer_sales;
 mod moments;
 #[cfg(madsim)]
 #[cfg(test)]

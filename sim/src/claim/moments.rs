@@ -6,11 +6,12 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use fencepost_faults::{Fault, HOLDER, REQUESTER, Start, Timing, When};
+use fencepost_faults::{Fault, HOLDER, REPLICATION_EVENTS, REQUESTER, Start, Timing, When};
 use fencepost_search::anytime::{Place, openings};
 use fencepost_search::{TASKS_TAKE, sale};
 use fencepost_world::logging;
 
+use super::aimed::evenly;
 use super::runs;
 use crate::scenario::{Recipe, Scenario, Shop};
 
@@ -96,9 +97,19 @@ pub fn in_each_seed(scenario: &Scenario) -> Vec<Group> {
 
 /// Returns the groups that have a fault without a moment.
 pub fn without_a_moment(scenario: &Scenario) -> Vec<Group> {
-    let mut all = groups(scenario, |it| it.has_no_moment() || it.timing == Timing::Anytime);
-    all.retain(|group| group.iter().any(|it| scenario.faults[*it].has_no_moment()));
+    let is_open = |it: &Fault| it.has_no_moment() || is_at_any_write(scenario, it);
+    let mut all = groups(scenario, |it| is_open(it) || it.timing == Timing::Anytime);
+    all.retain(|group| group.iter().any(|it| is_open(&scenario.faults[*it])));
     all
+}
+
+/// Whether a fault is to come before the replication of a write of a user's own sale, and does not say of which one.
+fn is_at_any_write(scenario: &Scenario, fault: &Fault) -> bool {
+    let Start::When(trigger) = &fault.start else { return false };
+    scenario.is_own_sale()
+        && fault.timing == Timing::Written
+        && REPLICATION_EVENTS.contains(&trigger.event.as_str())
+        && (trigger.nth, trigger.after, &trigger.node) == (1, Duration::ZERO, &None)
 }
 
 fn groups(scenario: &Scenario, is_free: impl Fn(&Fault) -> bool) -> Vec<Group> {
@@ -155,11 +166,9 @@ pub fn spread(
             choices.entry((group.len(), group, moved.moment.clone())).or_default().push(moved);
         }
     }
-    let (moments, most) = (choices.len(), MOST_RUNS.saturating_sub(probes));
-    // Of too many moments, those at equal distances stay.
-    let stays = |number: usize| (number + 1) * most / moments > number * most / moments;
-    let kept = choices.into_values().enumerate().filter(|it| stays(it.0)).map(|it| it.1);
+    let kept = evenly(choices.into_values().collect(), MOST_RUNS.saturating_sub(probes));
     Ok(kept
+        .into_iter()
         .enumerate()
         .map(|(number, mut seeds)| seeds.swap_remove(number % seeds.len()))
         .collect())
@@ -195,7 +204,10 @@ fn at_messages(
     let calm = logging::muted(true, || runs::run(&calm, seed))?;
     if scenario.is_own_sale() {
         let history = &calm.run.history;
-        let moved = sale::openings(history).into_iter().filter_map(|opening| {
+        let needs_write = faults.iter().any(|it| is_at_any_write(scenario, &scenario.faults[it.0]));
+        let mut openings = sale::openings(history);
+        openings.retain(|it| it.is_before_replication() || !needs_write);
+        let moved = openings.into_iter().filter_map(|opening| {
             let strike = |(place, it): &(usize, Fault)| {
                 Some((*place, opening.strike(history, it, wait(it) - wait(first))?))
             };

@@ -10,11 +10,12 @@ use fencepost_scenario::evidence::Untested;
 use fencepost_world::logging;
 
 use super::later_pauses::LaterPauses;
+use super::longer_sales::LongerSales;
 use super::moments::{self, Moved};
 use super::runs::{self, Ran, Sought};
 use super::short_work::ShortWork;
 use super::tally::{Change, Tally};
-use super::{Seeds, twice};
+use super::{Seeds, aimed, twice};
 use crate::judge::ViolationKind;
 use crate::scenario::{Outcome, Scenario};
 
@@ -35,6 +36,7 @@ pub struct Rounds<'r> {
     sought: Sought<'r>,
     tally: &'r Tally<'r>,
     short_work: ShortWork<'r>,
+    longer_sales: LongerSales,
     /// Whether a short range of seeds is lengthened.
     pub adds_seeds: bool,
     /// The violations of the runs that the test has written.
@@ -58,6 +60,7 @@ impl<'r> Rounds<'r> {
             sought,
             tally,
             short_work,
+            longer_sales: LongerSales::default(),
             adds_seeds: false,
             kinds: Mutex::default(),
         }
@@ -97,7 +100,13 @@ impl<'r> Rounds<'r> {
             found = self.under_further_seeds(&seeds);
         }
         if found.is_none() {
+            found = self.at_messages_of_sale(&seeds);
+        }
+        if found.is_none() {
             found = self.with_more_room(seeds, worse);
+        }
+        if found.is_none() {
+            found = self.longer_sales.first_failure(self.written, worse, self.tally);
         }
         if found.is_none() {
             found = self.short_work.first_failure(worse, self.tally);
@@ -116,6 +125,7 @@ impl<'r> Rounds<'r> {
     fn note(&self, scenario: &Scenario, ran: &Ran, change: Change) {
         let Outcome { run, verdict, .. } = &ran.outcome;
         self.tally.add(scenario, &ran.outcome, change);
+        self.longer_sales.note(ran);
         if verdict.first(ViolationKind::TwoHolders).is_none() {
             self.short_work
                 .note(&run.history, &|| Some(ran.scenario.clone().but(|s| s.seed = run.seed)));
@@ -267,6 +277,31 @@ impl<'r> Rounds<'r> {
             }
         }
         None
+    }
+
+    /// Runs the first seed with one random fault at each kind of message of a user's own sale.
+    #[track_caller]
+    fn at_messages_of_sale(&self, seeds: &RangeInclusive<u64>) -> Option<Ran> {
+        let (scenario, seed) = (&self.swept, *seeds.start());
+        let is_single = seed == *seeds.end() && !self.seeds.is_replay();
+        if !scenario.is_own_sale() || scenario.random_faults.is_none() || is_single {
+            return None;
+        }
+        let calm = scenario.clone().but(|s| s.random_faults = None);
+        let history = match logging::muted(true, || runs::run(&calm, seed)) {
+            Ok(outcome) => outcome.run.history,
+            Err(why) => runs::could_not_be_run(self.written, seed, &why),
+        };
+        runs::first_among(self.written, &aimed::faults(scenario, &history), self.tally, |fault| {
+            let aimed = calm.clone().but(|s| s.faults.push(fault.clone()));
+            let ran = runs::quietly(&aimed, seed, self.sought).map(|ran| {
+                if ran.outcome.run.faults.last().is_some_and(|it| it.fired) {
+                    self.note(scenario, &ran, Change::Moment);
+                }
+                ran.because(format!("the random faults pass, but it fails with `{fault}`"))
+            });
+            Some((seed, ran))
+        })
     }
 
     /// Runs the seeds with more items, time and faults, if they have had no chance to fail.

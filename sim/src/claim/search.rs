@@ -7,6 +7,7 @@ use fencepost_subject::first_failure::first_failure;
 use fencepost_subject::{cases, simulated};
 
 use super::failing::{self, Origin};
+use super::longer_sales::LongerSales;
 use super::runs::{self, Ran, Sought};
 use super::short_work::ShortWork;
 use super::tally::{Change, Tally};
@@ -163,11 +164,15 @@ impl Search {
     #[track_caller]
     fn first_in_sale(&self, kind: ViolationKind, tally: &Tally<'_>) -> Option<Ran> {
         let (seed, sought) = (self.scenario.seed, Sought::Violation(kind));
+        let longer_sales = LongerSales::default();
         let run = |plan: Plan| {
             let scenario =
                 self.scenario.clone().but(|s| (s.faults, s.random_faults) = (plan, None));
             let ran = runs::quietly(&scenario, seed, sought);
-            ran.inspect(|it| tally.add(&scenario, &it.outcome, Change::None))
+            ran.inspect(|it| {
+                tally.add(&scenario, &it.outcome, Change::None);
+                longer_sales.note(it);
+            })
         };
         let calm = match run(Plan::new()) {
             Ok(calm) => calm,
@@ -182,8 +187,12 @@ impl Search {
         }
         let facts = simulated::facts(&self.scenario, false);
         let plans = sale::plans(&calm.outcome.run.history, facts, &self.faults.0);
-        let ran =
-            runs::first_among(&self.scenario, &plans, tally, |it| Some((seed, run(it.clone()))))?;
+        let ran = match runs::first_among(&self.scenario, &plans, tally, |it| {
+            Some((seed, run(it.clone())))
+        }) {
+            Some(ran) => ran,
+            None => longer_sales.first_failure(&self.scenario, sought, tally)?,
+        };
         twice::repeat(&ran.scenario, &ran.outcome);
         Some(ran)
     }

@@ -26,6 +26,8 @@ pub enum Change {
     None,
     Moment,
     Room,
+    /// The run only repeats another one, so it is no evidence of its own.
+    Longer,
 }
 
 /// The numbers are those of runs.
@@ -105,11 +107,10 @@ impl<'s> Tally<'s> {
         for it in run.faults.iter().skip(scenario.faults.len()) {
             *drawn.entry(it.fault.kind()).or_default() |= it.fired;
         }
-        let requests =
-            if scenario.is_own_sale() { requests::all(&run.history) } else { Vec::new() };
+        if scenario.is_own_sale() {
+            self.add_requests(&run.history);
+        }
         let mut counts = self.counts();
-        counts.requests += requests.len() as u64;
-        counts.successes += requests.iter().filter(|it| it.has_succeeded()).count() as u64;
         counts.add(change, &verdict.books, &Vec::from_iter(verdict.kinds()), gap);
         counts.unjudged += u64::from(verdict.why_unjudged(self.kind).is_some());
         // Other moments of a written fault repeat the random faults of a few seeds.
@@ -120,6 +121,19 @@ impl<'s> Tally<'s> {
         if scenario.sets_own_clock(&run.faults) {
             counts.own_clock = Some(counts.own_clock.map_or(run.seed, |it| it.min(run.seed)));
         }
+    }
+
+    /// Counts a long run of a user's own sale.
+    pub fn add_longer(&self, outcome: &Outcome) {
+        self.add_requests(&outcome.run.history);
+        *self.counts().runs.entry(Change::Longer).or_default() += 1;
+    }
+
+    fn add_requests(&self, history: &History) {
+        let requests = requests::all(history);
+        let mut counts = self.counts();
+        counts.requests += requests.len() as u64;
+        counts.successes += requests.iter().filter(|it| it.has_succeeded()).count() as u64;
     }
 
     pub fn add_searched(&self, history: &History, kinds: &[ViolationKind]) {
@@ -200,6 +214,7 @@ impl fmt::Display for Tally<'_> {
             match change {
                 Change::None => {}
                 Change::Moment => write!(f, ", {runs} of them with a fault at another moment")?,
+                Change::Longer => write!(f, ", {runs} of them with a longer sale")?,
                 Change::Room => write!(f, ", {runs} of them with more items, time or faults")?,
             }
         }

@@ -25,7 +25,7 @@ impl Running {
         let by_word = |word: &str| match word {
             HOLDER => holder(history),
             REQUESTER => requester(history, armed.pulled_by?),
-            MASTER => Some(master(history, first_master?)),
+            MASTER => Some(master(history, first_master?, armed.pulled_by)),
             _ => None,
         };
         let find = |name: &str| by_name(name).or_else(|| by_word(name));

@@ -5,14 +5,19 @@ use fencepost_core::message::Message;
 use fencepost_core::note::{Name, Note};
 use fencepost_core::wire::postgresql::STANDBY_PROMOTED;
 
-use super::history::{History, Record};
+use super::history::{Envelope, History, Record, RecordId};
 use super::owners;
 use super::role::Role;
+use super::sale::events::{COMMAND_SENT, of_message};
 
 /// Returns the server that granted a lock last, or the one that has replaced it since. `first` has the
-/// lock when the run begins.
-pub fn master(history: &History, first: NodeId) -> NodeId {
-    let first = last_writer(history).unwrap_or(first);
+/// lock when the run begins. `event` is the node and the cause of the event at which the fault begins.
+pub fn master(
+    history: &History,
+    first: NodeId,
+    event: Option<(NodeId, Option<RecordId>)>,
+) -> NodeId {
+    let first = asked_at(history, event).or_else(|| last_writer(history)).unwrap_or(first);
     let place = |node: NodeId| usize::from(node.0);
     // A cluster has several masters. Only a replica of the lock's master can replace it.
     let mut shards: Vec<usize> = (0..history.nodes.len()).collect();
@@ -50,7 +55,16 @@ pub fn master(history: &History, first: NodeId) -> NodeId {
     master
 }
 
-/// Returns the Redis that has last replicated a write of a user's own sale. In a cluster, nothing else tells its shard.
+/// Returns the server of the last command that a client of a user's own sale had sent at one of its events.
+fn asked_at(history: &History, event: Option<(NodeId, Option<RecordId>)>) -> Option<NodeId> {
+    let (client, cause) = event.filter(|_| history.is_own_sale())?;
+    let is_earlier = |it: &Envelope| history.record(it.sent).is_some_and(|it| it.cause <= cause);
+    let is_it =
+        |it: &&Envelope| is_earlier(it) && of_message(history, it) == Some((client, COMMAND_SENT));
+    history.messages().iter().rfind(is_it).map(|it| it.to)
+}
+
+/// Returns the Redis that has last replicated a write of a user's own sale. It tells the shard of a fault without a command.
 fn last_writer(history: &History) -> Option<NodeId> {
     let messages = if history.is_own_sale() { history.messages() } else { &[] };
     let mut streams = messages.iter().filter(|it| matches!(it.message, Message::RedisStream(_)));

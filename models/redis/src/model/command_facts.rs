@@ -13,3 +13,9 @@ pub fn first_key(command: &[Bytes]) -> Option<&[u8]> {
 pub fn is_write(command: &[Bytes]) -> bool {
     lookup(command).is_some_and(|row| row.flags.any_of(Flags::WRITE))
 }
+
+/// Returns the state that a server reports to a replay when this command has changed its data. A reply does not tell
+/// that: `SADD` answers 0 if it has changed nothing, and `DECR` if it has taken the last item.
+pub fn change_by(command: &[Bytes]) -> String {
+    format!("changed by {command:?}")
+}

@@ -60,6 +60,7 @@ pub struct Node {
     pub(super) servers: Rc<[NodeId]>,
     /// The release that these servers run.
     pub(super) version: Option<Version>,
+    is_cluster: bool,
     /// Only the nodes of a user's own sale have one.
     pub(super) pool: Option<Rc<Pool>>,
 }
@@ -93,8 +94,9 @@ impl Node {
         names: Rc<[String]>,
         servers: Rc<[NodeId]>,
         version: Option<Version>,
+        is_cluster: bool,
     ) -> Self {
-        Self { host, names, servers, version, pool: None }
+        Self { host, names, servers, version, is_cluster, pool: None }
     }
 
     pub(super) fn in_sale(self, pool: Pool) -> Self {
@@ -115,7 +117,17 @@ impl Node {
         self.names.get(usize::from(node.0)).map_or("?", String::as_str)
     }
 
-    #[cfg(feature = "redis")]
+    /// Returns the name of the call that connects to the servers of the scenario.
+    pub(super) fn call_for_servers(&self) -> &'static str {
+        match self.servers().next() {
+            _ if self.is_cluster => "redis_cluster",
+            _ if self.sentinels().next().is_some() => "redis_sentinel",
+            Some(name) if name.starts_with("zk") => "zookeeper",
+            Some(name) if name.starts_with("redis") => "redis_manager",
+            _ => "connect",
+        }
+    }
+
     pub(super) fn sentinels(&self) -> impl Iterator<Item = &str> {
         self.names.iter().map(String::as_str).filter(|name| name.starts_with("sentinel-"))
     }

@@ -18,7 +18,17 @@ impl super::Node {
     /// [`own::zookeeper`](self) for a lock that uses it.
     ///
     /// In your own sale, the requests of a client share one session, until it expires or is closed.
+    ///
+    /// # Panics
+    ///
+    /// The servers of the scenario are those of Redis.
+    #[track_caller]
     pub fn zookeeper(&self, session_timeout: Duration) -> ZooKeeper {
+        let call = self.call_for_servers();
+        assert!(
+            !call.starts_with("redis"),
+            "`zookeeper` needs ZooKeeper: use `Scenario::zookeeper()`, or call `{call}` for these servers"
+        );
         let Some(pool) = &self.pool else { return self.new_session(session_timeout) };
         let mut kept = pool.zookeeper.borrow_mut();
         let is_alive = |it: &ZooKeeper| it.state() != KeeperState::Expired;

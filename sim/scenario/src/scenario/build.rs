@@ -136,6 +136,11 @@ impl Scenario {
     /// The parts of the scenario do not fit together, the run reached a limit, or some code
     /// panicked.
     pub fn run(&self, seed: u64) -> Result<Outcome, Failure> {
+        self.after_recovery(self.run_once(seed)?, |it| it.run_once(seed))
+    }
+
+    /// The same, but the checks of a user's own sale get no second chance.
+    pub(crate) fn run_once(&self, seed: u64) -> Result<Outcome, Failure> {
         self.attempt(seed, || Ok(self.judged(self.world(seed)?)?.with_scenario(self)))
     }
 
@@ -188,6 +193,10 @@ impl Scenario {
     /// Its detail is `place: message`.
     #[doc(hidden)]
     pub fn run_until_panic(&self, seed: u64) -> Result<Outcome, Failure> {
+        self.after_recovery(self.once_until_panic(seed)?, |it| it.once_until_panic(seed))
+    }
+
+    fn once_until_panic(&self, seed: u64) -> Result<Outcome, Failure> {
         quiet::install();
         self.attempt(seed, || {
             let (world, plan) = self.world(seed)?;
@@ -337,6 +346,10 @@ impl Scenario {
             .unwrap_or_else(|panic| Err(panics::failure(seed, panic.as_ref())))
     }
 
+    pub(super) const fn is_on_cluster(&self) -> bool {
+        matches!(self.backend, Some(Backend::RedisCluster(_)))
+    }
+
     /// Whether the scenario contains a user's own code.
     #[doc(hidden)]
     pub const fn has_own_code(&self) -> bool {
@@ -442,9 +455,15 @@ impl Scenario {
         let names: Rc<[String]> = self.node_names().into();
         let (shop, opens_after, settings) = (client.shop, client.opens_after, client.buyer.clone());
         let lock_use = self.lock_use_of_own_code();
-        let version = self.version();
+        let (version, is_cluster) = (self.version(), self.is_on_cluster());
         world.add_foreign(name, move |host| {
-            let node = Node::new(host.clone(), Rc::clone(&names), Rc::clone(&servers), version);
+            let node = Node::new(
+                host.clone(),
+                Rc::clone(&names),
+                Rc::clone(&servers),
+                version,
+                is_cluster,
+            );
             let buys = own.start(node, shop, settings.clone(), lock_use.clone());
             async move {
                 if !opens_after.is_zero() && host.incarnation() == 0 {

@@ -81,7 +81,7 @@ impl Scenario {
     /// Returns the time for the faults in a row, a new master, two leases, and a turn of each buyer.
     pub(super) fn needed_time(&self) -> Duration {
         if self.is_own_sale() {
-            return self.opens_after().saturating_add(super::own_sale::SELLS_FOR);
+            return self.opens_after().saturating_add(crate::own::sale::SELLS_FOR);
         }
         let lease = self.granted_lease().unwrap_or_default();
         // An old master goes on granting the lock until the servers have settled again.

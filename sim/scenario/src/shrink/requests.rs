@@ -5,7 +5,7 @@
 //!    remain, it does the same with a sale that goes on as usual after these requests and the faults.
 //!
 //! A check can also fail just because requests are missing, for example those that empty a queue. So the result has to
-//! pass without its faults. If it has none, it has to fail although the sale goes on.
+//! pass without its faults, and it has to fail although the sale goes on for long.
 
 use std::time::Duration;
 
@@ -31,7 +31,7 @@ impl Scenario {
         kind: ViolationKind,
     ) -> Option<(Self, Outcome)> {
         outcome.verdict.first(kind).filter(|_| self.is_own_sale() && !self.has_selection())?;
-        let whole = self.clone().but(|s| {
+        let whole = self.clone().with_duration_of(outcome).but(|s| {
             (s.faults, s.random_faults, s.seed) = (outcome.plan.clone(), None, outcome.run.seed);
         });
         let calm = whole.clone().but(|s| s.faults.clear());
@@ -144,11 +144,12 @@ impl Search {
 
     /// Whether the failure of these requests is more than the lack of the others.
     fn is_real(&self, kept: &[Request<'_>], goes_on: bool) -> bool {
-        let calm = |goes_on| self.shows(&self.calm.with_selection(Selection::new(kept, goes_on)));
-        match self.whole.faults.is_empty() {
-            true => !kept.is_empty() && (goes_on || calm(true).is_some()),
-            false => calm(goes_on).is_none(),
-        }
+        let has_cause = match self.whole.faults.is_empty() {
+            true => !kept.is_empty(),
+            false => self.shows(&self.calm.with_selection(Selection::new(kept, goes_on))).is_none(),
+        };
+        let long = self.whole.with_selection(Selection::new(kept, true)).with_long_sale();
+        has_cause && self.shows(&long).is_some()
     }
 
     fn shows(&self, scenario: &Scenario) -> Option<Outcome> {

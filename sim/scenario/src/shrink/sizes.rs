@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use super::Smallest;
+use crate::own::sale::SELLS_FOR;
 use crate::scenario::Scenario;
 
 /// Makes each of these numbers as small as possible. Returns whether one of them got smaller.
@@ -15,9 +16,10 @@ pub fn smaller(smallest: &mut Smallest) -> bool {
     let servers = (0..counts).map(Number::Servers);
     let numbers =
         [Number::Seconds, Number::Buyers].into_iter().chain(servers).chain([Number::Stock]);
-    // A check of the user's own sale may rely on all its time and clients. Leaving requests out takes their place.
+    // A user's own sale may rely on all its clients and servers, and with fewer masters its keys lie elsewhere. Leaving
+    // requests out takes their place.
     let is_own_sale = smallest.scenario.is_own_sale();
-    let numbers = numbers.filter(|it| !is_own_sale || matches!(it, Number::Servers(_)));
+    let numbers = numbers.filter(|it| !is_own_sale || matches!(it, Number::Seconds));
     numbers.fold(is_without_load, |is_smaller, number| number.shrink(smallest) || is_smaller)
 }
 
@@ -43,6 +45,9 @@ impl Number {
     /// Returns the lowest useful value and the present one.
     fn of(self, scenario: &Scenario) -> (u64, u64) {
         match self {
+            Self::Seconds if scenario.is_own_sale() => {
+                ((scenario.opens_after() + SELLS_FOR).as_secs(), scenario.duration.as_secs())
+            }
             Self::Seconds => (1, scenario.duration.as_secs()),
             Self::Buyers => (1, u64::from(scenario.shop.buyers)),
             Self::Servers(place) => {

@@ -81,10 +81,12 @@ impl Node {
     /// # Panics
     ///
     /// The scenario has no Sentinels.
+    #[track_caller]
     pub fn redis_sentinel(&self, timeout: Duration) -> ConnectionManager {
         assert!(
             self.sentinels().next().is_some(),
-            "`redis_sentinel` needs Sentinels: use `Scenario::sentinel()`"
+            "`redis_sentinel` needs Sentinels: use `Scenario::sentinel()`, or call `{}` for these servers",
+            self.call_for_servers()
         );
         ConnectionManager::new(self, Target::Sentinel, timeout)
     }
@@ -95,7 +97,17 @@ impl Node {
     /// It follows `MOVED`, and asks for the slots again after a broken connection, a timeout or `CLUSTERDOWN`. Unlike
     /// the crate's `ClusterConnection`, it does not send the request again then. `timeout` limits each attempt to
     /// connect, and each request.
+    ///
+    /// # Panics
+    ///
+    /// The scenario has no Redis Cluster.
+    #[track_caller]
     pub fn redis_cluster(&self, timeout: Duration) -> ConnectionManager {
+        let call = self.call_for_servers();
+        assert!(
+            call == "redis_cluster",
+            "`redis_cluster` needs a Redis Cluster: use `Backend::named(\"cluster\")`, or call `{call}` for these servers"
+        );
         ConnectionManager::new(self, Target::Cluster, timeout)
     }
 }

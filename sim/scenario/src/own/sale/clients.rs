@@ -15,9 +15,14 @@ use crate::own::Node;
 use crate::world::Purpose;
 use crate::world::sale::events::{self, REQUEST_BEGINS, REQUEST_FAILS, REQUEST_SUCCEEDS};
 
-/// The usual time between two requests of a client. So three clients sell 100 items in about two seconds.
-const PACE: Duration = Duration::from_millis(60);
-const SLOW_PACE: Duration = Duration::from_millis(600);
+/// The waits of a client in an outage, by the number of its requests that have failed in a row.
+const BACKOFF: [Duration; 5] = [
+    Duration::ZERO,
+    Duration::ZERO,
+    Duration::from_secs(1),
+    Duration::from_secs(4),
+    Duration::from_secs(8),
+];
 /// Requests that come together lie within this time, which is about one round trip.
 const TOGETHER: Duration = Duration::from_millis(1);
 /// How often a client looks whether the sale has opened.
@@ -52,14 +57,27 @@ impl Client {
         while phase.get() < Phase::Open {
             host.sleep(LOOKS_EVERY).await;
         }
+        let (backs_off, mut failures) = (self.backs_off(), 0);
         loop {
+            if backs_off && self.progress.has_outage.get() {
+                let wait = BACKOFF[failures.min(BACKOFF.len() - 1)];
+                if !wait.is_zero() {
+                    host.sleep(wait).await;
+                }
+            }
             let pause = self.prepare(&host, own.number.get() + 1);
             host.sleep(pause).await;
             if phase.get() != Phase::Open {
                 return;
             }
-            self.request(&node).await;
+            failures = if self.request(&node).await { 0 } else { failures + 1 };
         }
+    }
+
+    /// Each request that fails half-way can use up an item, and these losses hide an oversale. So under most seeds, few
+    /// customers come during an outage.
+    fn backs_off(&self) -> bool {
+        Random::new(self.setting.seed, Purpose::Request.stream(0, 0)).ratio(3, 4)
     }
 
     /// Gives a request random numbers of its own, which stay when other requests are left out. Returns the pause before it.
@@ -70,7 +88,7 @@ impl Client {
         let mut random =
             Random::new(self.setting.seed, Purpose::Request.stream(host.node().0.into(), number));
         host.random(|it| *it = random.beside());
-        let pace = if self.progress.is_slow.get() { SLOW_PACE } else { PACE };
+        let pace = self.progress.pace.get();
         if random.ratio(1, 2) {
             return random.duration(TOGETHER..=pace);
         }
@@ -78,7 +96,8 @@ impl Client {
         pace - since_last + random.duration(Duration::ZERO..=TOGETHER)
     }
 
-    async fn request(&self, node: &Node) {
+    /// Returns whether the request has succeeded.
+    async fn request(&self, node: &Node) -> bool {
         let (host, own) = (node.host(), &self.progress.clients[self.place]);
         host.note(events::note(REQUEST_BEGINS, own.number.get().to_string()));
         own.is_busy.set(true);
@@ -88,11 +107,13 @@ impl Client {
             Phase::Checks => Poll::Pending,
             _ => call.as_mut().poll(context),
         });
-        host.note(match result.await {
+        let result = result.await;
+        host.note(match &result {
             Ok(()) => events::note(REQUEST_SUCCEEDS, ""),
             Err(error) => events::note(REQUEST_FAILS, error.to_string()),
         });
         own.is_busy.set(false);
         own.has_ended.set(own.has_begun.get());
+        result.is_ok()
     }
 }

@@ -31,7 +31,7 @@ pub(crate) use self::database::{Database, NewDatabase, Pool};
 use self::progress::Progress;
 pub(crate) use self::selection::Selection;
 use self::test::Test;
-pub(crate) use self::test::{LOOKS_EVERY, Times, invariant};
+pub(crate) use self::test::{LOOKS_EVERY, SELLS_FOR, Times, invariant};
 use super::Node;
 use crate::world::World;
 use crate::world::sale::TEST_NODE;

@@ -1,6 +1,10 @@
 //! What the clients and the node `test` share in a run. It stands for the test's own knowledge, so no fault hits it.
 
 use std::cell::Cell;
+use std::time::Duration;
+
+/// The usual time between two requests of a client. So three clients sell 100 items in about two seconds.
+pub const PACE: Duration = Duration::from_millis(60);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Phase {
@@ -16,8 +20,10 @@ pub enum Phase {
 
 pub struct Progress {
     pub phase: Cell<Phase>,
-    /// Whether the clients come seldom, because more requests would show nothing new.
-    pub is_slow: Cell<bool>,
+    /// The longest time between two requests of a client. It grows when more requests would show nothing new.
+    pub pace: Cell<Duration>,
+    /// Whether a fault lasts, or the servers recover from one.
+    pub has_outage: Cell<bool>,
     pub clients: Vec<OfClient>,
 }
 
@@ -36,9 +42,14 @@ impl Progress {
     pub fn new(clients: u16) -> Self {
         Self {
             phase: Cell::new(Phase::Setup),
-            is_slow: Cell::new(false),
+            pace: Cell::new(PACE),
+            has_outage: Cell::new(false),
             clients: vec![OfClient::default(); clients.into()],
         }
+    }
+
+    pub fn requests(&self) -> u64 {
+        self.clients.iter().map(|it| u64::from(it.number.get())).sum()
     }
 
     pub fn is_any_busy(&self) -> bool {

@@ -4,6 +4,9 @@
 //!
 //! * The database has not changed for as long, although each client has made another request.
 //! * The database has kept changing for [`Times::sells_for`] in all.
+//!
+//! A sale with more time than [`SHORT`] is a long one. It stops early after many requests. Then a few requests come for
+//! the whole of that time, so that reservations expire and workers recover. At last it sells what has come back.
 
 use std::cell::Cell;
 use std::future::poll_fn;
@@ -17,7 +20,7 @@ use fencepost_core::machine::NodeId;
 use fencepost_core::message::Message;
 use fencepost_core::process::Host;
 
-use super::progress::{Phase, Progress};
+use super::progress::{PACE, Phase, Progress};
 use super::{Code, OwnSale, Setting};
 use crate::judge::{Invariant, Moment};
 use crate::own::{Node, panics};
@@ -26,6 +29,18 @@ use crate::world::sale::Condition;
 use crate::world::sale::events::{self, *};
 
 pub const LOOKS_EVERY: Duration = Duration::from_millis(250);
+/// For how long the requests may keep changing the database, unless the test sets the duration.
+pub const SELLS_FOR: Duration = Duration::from_secs(20);
+/// The duration of [`Scenario::default`](crate::scenario::Scenario).
+const SHORT: Duration = Duration::from_secs(60);
+/// A long sale that keeps changing its database stops after so many requests, or so many for each second of its time.
+const MOST_REQUESTS: u64 = 10_000;
+const MOST_REQUESTS_A_SECOND: u64 = 10;
+/// A long sale that keeps changing its database reads it at one of so many looks, because it has grown large.
+const LOOKS_FOR_A_READ: u32 = 16;
+const SLOW_PACE: Duration = Duration::from_millis(600);
+/// The pace while a long sale waits.
+const SLOWEST_PACE: Duration = Duration::from_secs(10);
 /// Long enough for a retry after a short timeout, and for the lease of a short lock.
 const QUIET: Duration = Duration::from_secs(5);
 /// Servers that exchange pings are not well at each look. So only this time without a good look counts.
@@ -64,11 +79,13 @@ struct Lasted {
     unchanged: Duration,
     /// The sum of the times in which the database has changed.
     busy: Duration,
+    /// Whether the sale has had all its time or all its requests.
+    is_spent: bool,
 }
 
 impl Test {
     pub async fn run(self: Rc<Self>, host: Host) {
-        let started = host.mono();
+        let (started, sells_for) = (host.mono(), self.setting.times.sells_for);
         host.sleep(self.setting.times.settles).await;
         if let Err(error) = self.set_up(&host).await {
             host.note(events::note(SETUP_FAILS, error));
@@ -81,15 +98,20 @@ impl Test {
         let begun_by = selection.map_or(self.setting.times.opens, |it| it.last_begin);
         host.sleep(begun_by.saturating_sub(host.mono().saturating_since(started))).await;
         if selection.is_some() {
-            self.watch(&host, |_| !self.progress.is_any_busy()).await;
+            self.watch(&host, sells_for, |_| !self.progress.is_any_busy()).await;
             host.note(events::note(FAULTS_END, ""));
         }
-        if selection.is_none_or(|it| it.goes_on) {
+        let goes_on = selection.is_none_or(|it| it.goes_on);
+        if goes_on {
             self.progress.phase.set(Phase::Open);
-            self.watch(&host, |lasted| self.is_sold_out(lasted)).await;
+            self.watch(&host, sells_for, |lasted| self.is_sold_out(lasted)).await;
         }
         if selection.is_none() {
             host.note(events::note(FAULTS_END, ""));
+        }
+        if goes_on && sells_for > SHORT {
+            self.linger(&host, sells_for).await;
+            self.watch(&host, SELLS_FOR, |lasted| self.is_sold_out(lasted)).await;
         }
         self.close(&host).await;
         for (name, check) in &self.sale.checks {
@@ -116,18 +138,22 @@ impl Test {
     }
 
     fn is_sold_out(&self, lasted: &Lasted) -> bool {
-        lasted.busy >= self.setting.times.sells_for
-            || lasted.unchanged >= QUIET && self.progress.has_new_requests()
+        lasted.is_spent || lasted.unchanged >= QUIET && self.progress.has_new_requests()
     }
 
     /// Waits until the servers have settled, and then until `is_over`.
-    async fn watch(&self, host: &Host, is_over: impl Fn(&Lasted) -> bool) {
-        let (times, mut it) = (self.setting.times, Lasted::default());
+    async fn watch(&self, host: &Host, sells_for: Duration, is_over: impl Fn(&Lasted) -> bool) {
+        let (times, mut it, mut unread) = (self.setting.times, Lasted::default(), 0);
+        let most_requests =
+            MOST_REQUESTS.max(sells_for.as_secs().saturating_mul(MOST_REQUESTS_A_SECOND));
         let longer =
             |time: Duration, is_so| if is_so { time + LOOKS_EVERY } else { Duration::ZERO };
         while it.settled < QUIET || !is_over(&it) && it.settled.min(it.unchanged) < PATIENCE {
             host.sleep(LOOKS_EVERY).await;
-            let (condition, has_changed) = (self.condition.get(), self.has_database_changed());
+            let (condition, is_long) = (self.condition.get(), it.busy > SHORT);
+            unread =
+                if is_long && it.unchanged.is_zero() { (unread + 1) % LOOKS_FOR_A_READ } else { 0 };
+            let has_changed = unread == 0 && self.has_database_changed();
             if has_changed {
                 host.note(events::note(DATABASE_CHANGED, ""));
             }
@@ -137,14 +163,32 @@ impl Test {
             it.settled = longer(it.settled, condition != Condition::Faulty && has_recovered);
             // Without a database, nothing tells that the sale is sold out.
             let is_busy =
-                has_changed || self.setting.database.is_none() && it.busy < times.sells_for;
+                has_changed || unread > 0 || self.setting.database.is_none() && !it.is_spent;
             it.unchanged = longer(it.unchanged, !is_busy);
             it.busy += longer(Duration::ZERO, is_busy);
+            it.is_spent =
+                it.busy >= sells_for || is_long && self.progress.requests() >= most_requests;
             if is_busy || it.settled.is_zero() {
                 self.progress.wait_for_new_requests();
             }
-            self.progress.is_slow.set(it.unchanged >= IDLE || it.busy >= times.sells_for);
+            let is_slow = it.unchanged >= IDLE || it.is_spent;
+            self.progress.pace.set(if is_slow { SLOW_PACE } else { PACE });
+            self.progress.has_outage.set(it.settled.is_zero());
         }
+    }
+
+    /// Lets the clients come more and more seldom for this time.
+    async fn linger(&self, host: &Host, time: Duration) {
+        let (began, mut pace) = (host.mono(), SLOW_PACE);
+        while host.mono().saturating_since(began) < time {
+            self.progress.pace.set(pace);
+            host.sleep(pace).await;
+            pace = SLOWEST_PACE.min(pace * 5 / 4);
+        }
+        // So each client is back when the sale goes on.
+        self.progress.pace.set(SLOW_PACE);
+        host.sleep(pace).await;
+        self.progress.wait_for_new_requests();
     }
 
     /// Lets the last requests end, and their last messages arrive.

@@ -2,6 +2,7 @@
 
 mod faults;
 mod gaps;
+mod longer;
 
 use std::fmt::Debug;
 use std::rc::Rc;
@@ -26,8 +27,6 @@ use crate::world::{Run, World};
 
 /// The clients begin this long after the setup does, or at its end.
 pub(super) const SETUP_TAKES: Duration = Duration::from_secs(1);
-/// For how long the requests may keep changing the database, unless the test sets the duration.
-pub(super) const SELLS_FOR: Duration = Duration::from_secs(20);
 /// Most faults outlast it, so a run shows what the code does after a timeout.
 const TRANSACTION_TIMEOUT: Duration = Duration::from_secs(1);
 
@@ -57,7 +56,8 @@ impl Scenario {
     /// its connections. An error is a failed request, and a panic fails the test. Another call adds clients with another job.
     ///
     /// The clients go on until the faults are over and the database has not changed for 5 s. If it keeps changing, they
-    /// stop after 20 s of that. A longer [`Scenario::duration`] lengthens this time.
+    /// stop after 20 s of that. A longer [`Scenario::duration`] lengthens this time. With more than a minute, they also go on
+    /// slowly for that long after the sale. A sweep and a search repeat some runs with 17 minutes, and up to 10,000 requests.
     #[must_use]
     pub fn with_clients(
         self,
@@ -72,6 +72,8 @@ impl Scenario {
     ///
     /// The checks run when the faults have ended, the servers have settled and the clients have stopped. The name consists
     /// of lower-case words, joined by `-`.
+    ///
+    /// Your code may need time to recover. So a failure counts only if it comes again when the clients go on for 17 minutes.
     #[must_use]
     pub fn with_check(
         mut self,
@@ -173,6 +175,7 @@ impl Scenario {
         let added = backend.as_ref().and_then(|it| it.add(world));
         let servers: Rc<[NodeId]> = added.iter().flat_map(|it| it.nodes.clone()).collect();
         let (names, version) = (Rc::<[String]>::from(self.node_names()), self.version());
+        let is_cluster = self.is_on_cluster();
         let times = Times {
             settles: backend.as_ref().map(Backend::settles_after).unwrap_or_default(),
             opens: self.opens_after(),
@@ -186,7 +189,9 @@ impl Scenario {
             saving: if saves { servers.to_vec() } else { Vec::new() },
             database,
             transaction_timeout: self.shop.buyer.store_timeout,
-            node: Box::new(move |host| Node::new(host, names.clone(), servers.clone(), version)),
+            node: Box::new(move |host| {
+                Node::new(host, names.clone(), servers.clone(), version, is_cluster)
+            }),
         };
         sale.add_to(world, setting);
         added

@@ -3,8 +3,8 @@
 use bytes::Bytes;
 use fencepost_core::machine::NodeId;
 use fencepost_core::message::Message;
-use fencepost_product::log::{Meaning, joined};
-use fencepost_redis::model::command_facts::is_write;
+use fencepost_product::log::joined;
+use fencepost_redis::model::command_facts::{change_by, is_write};
 use fencepost_scenario::own::sale::requests::Request;
 use fencepost_zookeeper::model::protocol::{Answer, Op, Packet};
 
@@ -30,6 +30,8 @@ pub struct Call {
     pub record: RecordId,
     pub has_arrived: bool,
     pub is_transaction: bool,
+    /// Its server, if that shares its data with no other one.
+    only_on: Option<NodeId>,
     /// The name of its command or its transaction.
     pub name: String,
     pub text: String,
@@ -40,29 +42,38 @@ pub struct Call {
 }
 
 impl Call {
-    /// Whether another request has made one of its writes. Only a write whose result has a number can tell that.
-    pub fn repeats(&self, earlier: &Self) -> bool {
+    /// Returns one of its writes that another request has made. Only a write whose result has a number can tell that.
+    pub fn repeats(&self, earlier: &Self) -> Option<&String> {
         // A client takes its lock again and again.
-        let is_usual =
-            |it: &str| it.ends_with("→ 1") || it.ends_with("→ OK") && self.client == earlier.client;
-        let is_same = |it: &String| earlier.writes.contains(it) && !is_usual(it);
-        self.request.is_some() && earlier.request.is_some() && self.writes.iter().any(is_same)
+        let is_usual = |it: &str| {
+            it.ends_with("→ 1")
+                || it.ends_with("→ QUEUED")
+                || it.ends_with("→ OK") && self.client == earlier.client
+        };
+        let are_rivals =
+            self.request.is_some() && earlier.request.is_some() && self.only_on == earlier.only_on;
+        self.writes.iter().find(|it| are_rivals && earlier.writes.contains(it) && !is_usual(it))
     }
 }
 
-/// Returns the calls in the order in which they were sent, without those that only prepare a connection.
+/// Returns the calls in the order in which they were sent, without those that have prepared a connection.
 pub fn all(
     history: &History,
     requests: &[Request<'_>],
     details: &[(RecordId, Detail)],
 ) -> Vec<Call> {
     let exchanges = Exchanges::of(history, history.end(), details);
+    let mut nodes = (0..history.nodes.len() as u16).map(NodeId);
+    let has_replicas = nodes.any(|it| history.role(it) == Some(Role::Replica));
     let call = |it: &Exchange<'_>| {
         let is_transaction = history.role(it.server) == Some(Role::Store);
-        let (text, writes) = match it.message? {
-            _ if is_transaction => transaction(it, details),
-            Message::Redis(words) if is_shown(history, it) => command(it, words),
-            Message::ZooKeeper(packet) => of_zookeeper(history, it, packet)?,
+        let (text, writes) = match it.message {
+            None if is_shown(history, it) => (it.request.text.clone(), Vec::new()),
+            Some(_) if is_transaction => transaction(it, details),
+            Some(Message::Redis(words)) if is_shown(history, it) => {
+                command(it, words, || has_changed(history, it, words, details))
+            }
+            Some(Message::ZooKeeper(packet)) => of_zookeeper(history, it, packet)?,
             _ => return None,
         };
         let begun = &requests[..requests.partition_point(|request| request.begin < it.sent)];
@@ -76,7 +87,9 @@ pub fn all(
             record: it.arrived.unwrap_or(it.sent),
             has_arrived: it.arrived.is_some(),
             is_transaction,
-            name: it.message?.name().into_owned(),
+            only_on: (!has_replicas && matches!(it.message, Some(Message::Redis(_))))
+                .then_some(it.server),
+            name: it.message.map_or(it.request.text.clone(), |it| it.name().into_owned()),
             text,
             writes,
             fate: fate(history, it),
@@ -89,7 +102,30 @@ fn is_shown(history: &History, it: &Exchange<'_>) -> bool {
     let text = it.request.text.as_str();
     // `SAVE` is fencepost's own command after the setup.
     let is_routine = it.is_routine() && !["MULTI", "EXEC"].contains(&text) || text == "SAVE";
-    !is_routine && history.role(it.server) != Some(Role::Sentinel)
+    // The command that has waited for this connection is never sent, so nothing else tells of it.
+    let has_failed = it.closed.is_some() && it.received.is_none() && !it.is_ping();
+    (has_failed || !is_routine && it.message.is_some())
+        && history.role(it.server) != Some(Role::Sentinel)
+}
+
+/// Whether a command outside a script has changed the data of its server. One that blocks does so after its arrival.
+fn has_changed(
+    history: &History,
+    it: &Exchange<'_>,
+    words: &[Bytes],
+    details: &[(RecordId, Detail)],
+) -> bool {
+    let Some(arrived) = it.arrived else { return false };
+    let (state, replied) = (change_by(words), it.reply.as_ref().map_or(arrived, |it| it.1));
+    let is_own = |input: RecordId| {
+        let Some(record) = history.record(input) else { return false };
+        let message = history.brought_by(record).map(|it| &history.message(it).message);
+        input == arrived || record.node == it.server && message != it.message
+    };
+    let later = details[details.partition_point(|it| it.0 < arrived)..].iter();
+    later
+        .take_while(|it| it.0 <= replied)
+        .any(|it| matches!(&it.1, Detail::State(it) if *it == state) && is_own(it.0))
 }
 
 fn with_reply(request: &str, reply: Option<&str>) -> String {
@@ -113,7 +149,11 @@ fn transaction(it: &Exchange<'_>, details: &[(RecordId, Detail)]) -> (String, Ve
     }
 }
 
-fn command(it: &Exchange<'_>, words: &[Bytes]) -> (String, Vec<String>) {
+fn command(
+    it: &Exchange<'_>,
+    words: &[Bytes],
+    has_changed: impl Fn() -> bool,
+) -> (String, Vec<String>) {
     let reply = it.reply.as_ref().map(|it| it.0.text.as_str());
     let text = |message| logged(&message).map(|it| it.text).unwrap_or_default();
     let mut commands = Vec::from_iter(it.script.iter().filter_map(|it| match &it.1 {
@@ -125,8 +165,8 @@ fn command(it: &Exchange<'_>, words: &[Bytes]) -> (String, Vec<String>) {
     }));
     if commands.is_empty() {
         let text = with_reply(&it.request.text, reply);
-        let is_done = it.reply.as_ref().is_some_and(|it| it.0.meaning != Meaning::Refused);
-        let has_written = is_write(words) && is_done && !matches!(reply, Some("nil" | "[]"));
+        let has_written =
+            is_write(words) && reply.is_some() && (reply == Some("QUEUED") || has_changed());
         return (text.clone(), Vec::from_iter(has_written.then_some(text)));
     }
     let writes = commands.iter().filter(|it| it.1).map(|it| it.0.clone()).collect();
@@ -181,6 +221,9 @@ fn answer(history: &History, sent: RecordId) -> Option<&Answer> {
 
 fn fate(history: &History, it: &Exchange<'_>) -> Option<String> {
     let at = |record| history.record(record).map_or(history.end(), |it| it.at);
+    if it.message.is_none() {
+        return Some("The client gets no connection.".to_owned());
+    }
     let Some(arrived) = it.arrived else { return Some("It never arrives.".to_owned()) };
     let late =
         is_late(history, it.sent, arrived).then(|| format!("It was sent at {}.", at(it.sent)));

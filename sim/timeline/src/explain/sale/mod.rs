@@ -27,7 +27,6 @@ use crate::world::sale::events::{CHECK_BEGINS, CHECK_FAILS, SETUP_ENDS};
 
 /// A request, the setup or a check shows its first and its last calls up to this number.
 const MOST_CALLS: usize = 12;
-const MOST_CALLS_OF_TEST: usize = 4;
 const LONGEST_MESSAGE: usize = 300;
 
 pub struct Line {
@@ -99,23 +98,33 @@ pub fn lines(outcome: &Outcome) -> Vec<Line> {
     let (history, details) = (&outcome.run.history, outcome.details_of_sale());
     let (requests, violation) = (requests::all(history), outcome.verdict.violations.first());
     let calls = calls::all(history, &requests, &details);
-    let shown = chosen::requests(history, &requests, &calls);
+    let shown = chosen::requests(history, &requests, &calls, violation.map_or("", |it| &it.detail));
     let of_test = |from: RecordId, to: RecordId| {
         let own = calls.iter().filter(|it| it.request.is_none() && (from..to).contains(&it.sent));
-        ends(own.collect(), MOST_CALLS_OF_TEST)
+        own.collect()
     };
     let opens = noted(history, SETUP_ENDS).next().map_or(RecordId(0), |it| it.0);
-    let mut told =
-        Vec::from_iter(of_test(RecordId(0), opens).into_iter().map(|it| ("the setup", it)));
+    let mut parts: Vec<(&str, Vec<&Call>)> = vec![("the setup", of_test(RecordId(0), opens))];
     for place in &shown {
-        let own = ends(calls.iter().filter(|it| it.request == Some(*place)).collect(), MOST_CALLS);
-        told.extend(own.into_iter().map(|it| (history.name(it.client), it)));
+        let own = calls.iter().filter(|it| it.request == Some(*place));
+        parts.push((history.name(requests[*place].client), own.collect()));
     }
     if let Some(failed) = violation
         && let Some((begin, _)) =
             noted(history, CHECK_BEGINS).filter(|it| it.0 < failed.record).last()
     {
-        told.extend(of_test(begin, failed.record).into_iter().map(|it| ("the check", it)));
+        parts.push(("the check", of_test(begin, failed.record)));
+    }
+    let (mut told, mut gaps) = (Vec::new(), Vec::new());
+    for (who, all) in parts {
+        let kept = ends(all.clone());
+        let others =
+            Vec::from_iter(all.iter().filter(|it| kept.iter().all(|kept| kept.sent != it.sent)));
+        gaps.extend(others.last().map(|last| {
+            let number = count(others.len() as u64, "other call", "other calls");
+            Line::new(history, last.record, Need::Detail, &format!("Not shown: {number} of {who}."))
+        }));
+        told.extend(kept.into_iter().map(|it| (who, it)));
     }
     told.order_by_key(|it| it.1.record);
 
@@ -123,6 +132,7 @@ pub fn lines(outcome: &Outcome) -> Vec<Line> {
     let mut lines = servers::lines(outcome, opens, &shown_calls);
     lines.extend(told.iter().map(|(who, call)| of_call(outcome, who, call, &shown_calls)));
     lines.extend(shown.iter().filter_map(|it| failure(history, &requests[*it])));
+    lines.extend(gaps);
     lines.extend(left_out(history, &requests, &shown));
     lines.retain(|it| violation.is_none_or(|end| it.step.record <= end.record));
     lines.order_by_key(|it| it.step.record);
@@ -131,11 +141,11 @@ pub fn lines(outcome: &Outcome) -> Vec<Line> {
 }
 
 /// Keeps the writes, and fills up with the first and the last of the other calls.
-fn ends(mut calls: Vec<&Call>, most: usize) -> Vec<&Call> {
-    while calls.len() > most {
+fn ends(mut calls: Vec<&Call>) -> Vec<&Call> {
+    while calls.len() > MOST_CALLS {
         let middle = |it: &usize| it.abs_diff(calls.len() / 2);
         let reads = (0..calls.len()).filter(|it| calls[*it].writes.is_empty());
-        calls.remove(reads.min_by_key(middle).unwrap_or(most / 2));
+        calls.remove(reads.min_by_key(middle).unwrap_or(MOST_CALLS / 2));
     }
     calls
 }
@@ -143,10 +153,13 @@ fn ends(mut calls: Vec<&Call>, most: usize) -> Vec<&Call> {
 fn of_call(outcome: &Outcome, who: &str, call: &Call, shown: &[&Call]) -> Line {
     let history = &outcome.run.history;
     let server = history.name(call.server);
-    let earlier = shown.iter().rfind(|it| it.record < call.record && call.repeats(it));
-    let repeat = earlier
-        .and_then(|it| history.record(it.record))
-        .map(|it| format!("The same write, with the same result, was made at {}.", it.at));
+    let repeat = shown.iter().rev().filter(|it| it.record < call.record).find_map(|earlier| {
+        let (write, at) = (call.repeats(earlier)?, history.record(earlier.record)?.at);
+        Some(match earlier.text == call.text {
+            true => format!("The same write, with the same result, was made at {at}."),
+            false => format!("One write of it was also made at {at}: {write}."),
+        })
+    });
     let loss = lost::why(outcome, call);
     let tone = if loss.is_some() || repeat.is_some() { Tone::Bad } else { Tone::Plain };
     let remarks =
