@@ -5,6 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use fencepost_timeline::words;
+use fencepost_world::FaultOutcome;
 
 use super::explained;
 use super::running::Running;
@@ -99,9 +100,11 @@ pub fn smallest(shrunk: &Shrunk, origin: Origin) -> String {
     let scenario = &scenario.clone().but(|s| s.title = scenario.true_title());
     let test = shrunk.regression_test().but(|s| s.title.clone_from(&scenario.title));
     let file = save(&Running::here(), scenario, origin, "toml", &test.to_toml());
+    // A fault can wait for a request that the smallest run has left out.
+    let is_in_run = |it: &&FaultOutcome| it.fired || !scenario.is_own_sale();
     format!(
         "The smallest run that fails in the same way has {}:\n\n{}{}",
-        words::count(scenario.faults.len() as u64, "fault", "faults"),
+        words::count(outcome.run.faults.iter().filter(is_in_run).count() as u64, "fault", "faults"),
         explain(scenario, outcome, Some(*kind), origin),
         file.map(|file| run_again(scenario, &file)).unwrap_or_default(),
     )

@@ -31,7 +31,7 @@ use crate::world::sale::events::{self, *};
 pub const LOOKS_EVERY: Duration = Duration::from_millis(250);
 /// For how long the requests may keep changing the database, unless the test sets the duration.
 pub const SELLS_FOR: Duration = Duration::from_secs(20);
-/// The duration of [`Scenario::default`](crate::scenario::Scenario).
+/// The duration of `Scenario::default()`.
 const SHORT: Duration = Duration::from_secs(60);
 /// A long sale that keeps changing its database stops after so many requests, or so many for each second of its time.
 const MOST_REQUESTS: u64 = 10_000;
@@ -171,7 +171,9 @@ impl Test {
             if is_busy || it.settled.is_zero() {
                 self.progress.wait_for_new_requests();
             }
-            let is_slow = it.unchanged >= IDLE || it.is_spent;
+            // The pace does not depend on `sells_for`. So a long run has all that a short one has, and its failure too.
+            let is_idle = it.unchanged >= IDLE && self.setting.database.is_some();
+            let is_slow = is_idle || it.busy >= SELLS_FOR && it.settled < QUIET;
             self.progress.pace.set(if is_slow { SLOW_PACE } else { PACE });
             self.progress.has_outage.set(it.settled.is_zero());
         }

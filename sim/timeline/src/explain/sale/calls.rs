@@ -19,6 +19,7 @@ use crate::world::replay::Detail;
 const LONGEST_PART: usize = 120;
 /// A longer script shows only its writes.
 const MOST_COMMANDS: usize = 6;
+const MOST_WRITES: usize = 12;
 
 pub struct Call {
     pub client: NodeId,
@@ -172,7 +173,7 @@ fn command(
     let writes = commands.iter().filter(|it| it.1).map(|it| it.0.clone()).collect();
     let is_long = commands.len() > MOST_COMMANDS;
     commands.retain(|it| it.1 || !is_long);
-    let mut parts = Vec::from_iter(commands.into_iter().take(MOST_COMMANDS).map(|it| it.0));
+    let mut parts = Vec::from_iter(commands.into_iter().take(MOST_WRITES).map(|it| it.0));
     parts.extend(is_long.then(|| "…".to_owned()));
     (
         with_reply("script", None) + &format!(" ({})", parts.join("; ")) + &with_reply("", reply),
