@@ -18,7 +18,7 @@ fn seats(careless_from: i64) -> Scenario {
             }
             Ok(())
         })
-        .with_clients(2, async |node: Node| {
+        .with_clients(2, async move |node: Node| {
             let next = |seats: &mut Seats| seats.iter().max().map_or(70, |it| it.0 + 1);
             let seat @ ..130 = node.transaction("next seat", next).await? else { return Ok(()) };
             let (mut votes, silence) = (0, if seat < careless_from { -1 } else { 0 });
