@@ -161,13 +161,12 @@ fn a_setting_without_an_effect_fails_the_test() {
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
-fn a_kind_of_fault_without_an_effect_fails_only_the_test_that_names_it() {
-    let sale = Scenario::redis().with_token(TokenFrom::Store);
-    sale.clone().under(&[], 6).sweep(0..200).must_never(Oversell);
-    let named = sale.under(&[FaultKind::Pause, FaultKind::SlowDisk], 6);
-    named.clone().sweep(0..19).sample().must_never(Oversell);
-    let message = red(|| named.sweep(0..100).must_never(Oversell)).expect("a red test");
-    assert!(message.contains("no random `slow-disk` had an effect"), "{message}");
+fn a_kind_of_fault_without_an_effect_fails_a_test_only_if_it_is_alone() {
+    let sale = || Scenario::redis().with_token(TokenFrom::Store);
+    sale().under(&[FaultKind::Pause, FaultKind::SlowDisk], 6).sweep(0..100).must_never(Oversell);
+    let alone = sale().under(&[FaultKind::SlowDisk], 6);
+    let message = red(|| alone.sweep(0..100).must_never(Oversell)).expect("a red test");
+    assert!(message.contains("proves nothing: no fault had an effect"), "{message}");
 }
 
 /// Returns a lock on its servers, with a lease, and with the work of the built-in systems or its own.

@@ -12,7 +12,7 @@ use fencepost_redis::locks::lock_registry::{LocalUnlock, LockRegistrySettings};
 /// Two buyers who need two locks for each order.
 fn two_locks(recipe: &str, order: SecondLock) -> Scenario {
     let lock = Recipe::named(recipe).expect("a recipe");
-    Scenario::default().but(|s| {
+    Scenario::default().with_faults([]).but(|s| {
         s.title = format!("Two locks of {recipe}");
         s.backend = Backend::list().iter().find(|backend| lock.fits(Some(backend))).cloned();
         s.lock = lock;
@@ -56,7 +56,7 @@ fn one_process(local_unlock: LocalUnlock) -> Scenario {
         Trigger { node: None, event: "releasing".to_owned(), nth: 2, after: Duration::ZERO };
     let groups = Groups { one: vec![REQUESTER.to_owned()], other: vec!["redis".to_owned()] };
     let action = Action::DropConnection(groups);
-    Scenario::default().but(|s| {
+    Scenario::default().with_faults([]).but(|s| {
         s.title = "A lock in memory in front of the one on Redis".to_owned();
         s.lock = Recipe::LockRegistry(lock);
         (s.shop.buyers, s.shop.stock) = (1, 5);

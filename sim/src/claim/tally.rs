@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use fencepost_faults::FaultKind;
+use fencepost_faults::{Fault, FaultKind};
 use fencepost_scenario::evidence::{Evidence, Gap, Judgement, Question, Untested};
 use fencepost_scenario::own::sale::requests;
 use fencepost_timeline::words;
@@ -12,9 +12,6 @@ use fencepost_timeline::words;
 use crate::judge::{Books, ViolationKind};
 use crate::scenario::{Outcome, Scenario};
 use crate::world::history::History;
-
-/// A kind of fault that so many runs have planned in vain cannot strike in this scenario. In fewer runs, that is chance.
-const ENOUGH_TRIES: u64 = 20;
 
 pub struct Tally<'s> {
     scenario: &'s Scenario,
@@ -43,8 +40,8 @@ struct Counts {
     /// end in any order.
     details: BTreeMap<Untested, (Change, String)>,
     runs: BTreeMap<Change, u64>,
-    /// For each kind of random fault: planned, and with an effect.
-    random: BTreeMap<FaultKind, (u64, u64)>,
+    /// Whether a random fault of each drawn kind has had an effect.
+    random: BTreeMap<FaultKind, bool>,
     unjudged: u64,
     with_two_holders: u64,
     with_two_holders_and_refusal: u64,
@@ -106,20 +103,14 @@ impl<'s> Tally<'s> {
     pub fn add(&self, scenario: &Scenario, outcome: &Outcome, change: Change) {
         let Outcome { run, verdict, .. } = outcome;
         let gap = scenario.gap(outcome, Question::About(self.kind));
-        let mut drawn = BTreeMap::<FaultKind, bool>::new();
-        for it in run.faults.iter().skip(scenario.faults.len()) {
-            *drawn.entry(it.fault.kind()).or_default() |= it.fired;
-        }
         if scenario.is_own_sale() {
             self.add_requests(&run.history);
         }
         let mut counts = self.counts();
         counts.add(change, &verdict.books, &Vec::from_iter(verdict.kinds()), gap);
         counts.unjudged += u64::from(verdict.why_unjudged(self.kind).is_some());
-        // Other moments of a written fault repeat the random faults of a few seeds.
-        for (kind, has_fired) in drawn.into_iter().filter(|_| change != Change::Moment) {
-            let (planned, fired) = counts.random.entry(kind).or_default();
-            (*planned, *fired) = (*planned + 1, *fired + u64::from(has_fired));
+        for it in run.faults.iter().skip(scenario.faults.len()) {
+            *counts.random.entry(it.fault.kind()).or_default() |= it.fired;
         }
         if scenario.sets_own_clock(&run.faults) {
             counts.own_clock = Some(counts.own_clock.map_or(run.seed, |it| it.min(run.seed)));
@@ -147,38 +138,22 @@ impl<'s> Tally<'s> {
 
     /// Returns the result, given that no run has failed.
     pub fn judgement(&self) -> Judgement {
-        let counts = self.counts();
-        let mut evidence = counts.evidence();
-        if evidence.is_tested && !self.kinds_in_vain(&counts).is_empty() {
-            (evidence.is_tested, evidence.untested) = (false, Some(Untested::FaultNeverFired));
-        }
-        evidence.judge(false)
-    }
-
-    /// Returns the kinds of random faults that the test has named, and that can do nothing in its scenario.
-    fn kinds_in_vain(&self, counts: &Counts) -> Vec<String> {
-        let in_vain = counts.random.iter().filter(|it| it.1.0 >= ENOUGH_TRIES && it.1.1 == 0);
-        in_vain.filter(|_| self.scenario.names_kinds()).map(|it| format!("`{}`", it.0)).collect()
+        self.counts().evidence().judge(false)
     }
 
     /// Says what the runs lack, and what to change.
     pub fn explain(&self, reason: Untested) -> String {
         let counts = self.counts();
-        let detail = match counts
-            .details
-            .get(&reason)
-            .map(|it| &it.1)
-            .filter(|_| !counts.evidence().is_tested)
-        {
-            Some(detail) if reason == Untested::CannotShow => {
-                return format!("{}. In one of them, {detail}", reason.in_words());
-            }
-            Some(detail) => detail.clone(),
-            None => format!("no random {} had an effect", self.kinds_in_vain(&counts).join(" or ")),
-        };
+        let detail = counts.details.get(&reason).map_or(reason.in_words(), |it| &it.1);
+        let has_no_end = |it: &Fault| it.length.is_none() && !it.kind().is_instant();
+        if reason == Untested::CannotShow {
+            return format!("{}. In one of them, {detail}", reason.in_words());
+        } else if reason == Untested::NothingSold && self.scenario.faults.iter().any(has_no_end) {
+            return format!("{detail}. A fault without `lasting` never ends");
+        }
         match advice(reason, self.scenario.is_own_sale()) {
             Some(advice) => format!("{detail}. {advice}"),
-            None => detail,
+            None => detail.to_owned(),
         }
     }
 
@@ -240,6 +215,12 @@ impl fmt::Display for Tally<'_> {
         }
         if counts.unjudged > 0 || self.kind == ViolationKind::StuckLock {
             write!(f, " Runs that were judged: {} of {all}.", all - counts.unjudged)?;
+        }
+        // Some kinds seldom meet anything, so that is no reason to fail a correct shop.
+        let in_vain = counts.random.iter().filter(|it| !it.1 && self.scenario.names_kinds());
+        let in_vain = Vec::from_iter(in_vain.map(|it| format!("`{}`", it.0)));
+        if !in_vain.is_empty() {
+            write!(f, " No random {} had an effect.", in_vain.join(" or "))?;
         }
         Ok(())
     }
