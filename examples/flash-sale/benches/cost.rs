@@ -38,26 +38,31 @@ fn own_sale() -> Scenario {
 }
 
 /// Returns the nanoseconds for one message, and the messages of one run.
-fn cost(scenario: &Scenario) -> Result<(u128, u64), Failure> {
+fn cost(scenario: &Scenario, seeds: &[u64]) -> Result<(u128, u64), Failure> {
     let (start, mut messages) = (Instant::now(), 0);
-    for seed in 0..SEEDS {
-        messages += scenario.run(seed)?.run.history.delivered();
+    for seed in seeds {
+        messages += scenario.run(*seed)?.run.history.delivered();
     }
-    Ok((start.elapsed().as_nanos() / u128::from(messages), messages / SEEDS))
+    Ok((start.elapsed().as_nanos() / u128::from(messages), messages / seeds.len() as u64))
 }
 
 fn main() -> Result<(), Failure> {
     let (own, built_in) = (own_sale(), Scenario::sentinel());
-    // The two take turns, so a machine that slows down does so for both.
+    let all = Vec::from_iter(0..SEEDS);
+    // A run that fails is repeated with more time, and only the messages of the first one count.
+    let mut passing = all.clone();
+    passing.retain(|seed| own.run(*seed).is_ok_and(|it| it.verdict.violations.is_empty()));
+    // They take turns, so a machine that slows down does so for all.
     let mut rounds = Vec::new();
     for _ in 0..ROUNDS {
-        rounds.push((cost(&own)?, cost(&built_in)?));
+        rounds.push((cost(&own, &all)?, cost(&built_in, &all)?, cost(&own, &passing)?));
     }
-    rounds.sort_by_key(|(own, built_in)| 100 * own.0 / built_in.0);
-    let (own, built_in) = rounds[ROUNDS / 2];
+    rounds.sort_by_key(|(own, built_in, _)| 100 * own.0 / built_in.0);
+    let (own, built_in, passed) = rounds[ROUNDS / 2];
     println!("| clients | messages of a run | nanoseconds for a message |\n|---|--:|--:|");
     println!("| the built-in buyers | {} | {} |", built_in.1, built_in.0);
     println!("| your own sale | {} | {} |", own.1, own.0);
+    println!("| its {} of {SEEDS} runs that pass | {} | {} |", passing.len(), passed.1, passed.0);
     let percent = 100 * own.0 / built_in.0;
     println!("\nThe own sale costs {percent} %. It may cost 200 %.");
     Ok(())
