@@ -127,7 +127,7 @@ impl Events {
             messages.extend(history.brought_by(record));
             Ok::<(), Infallible>(())
         });
-        let has_part = |node: &NodeId| roles.clients.contains(node) || roles.store == Some(*node);
+        let has_part = |node: &NodeId| roles.is_client(*node) || roles.store == Some(*node);
         let theirs = (0..).map(MessageId).zip(history.messages());
         let theirs = theirs.filter(|(_, sent)| has_part(&sent.from) || has_part(&sent.to));
         messages.extend(theirs.map(|(message, _)| message));

@@ -14,7 +14,7 @@ use crate::world::history::History;
 /// The nodes by their roles. The world sets the roles, or else the nodes' notes show them.
 #[derive(Clone, Debug, Default)]
 pub struct Roles {
-    /// The nodes that buy, or that write notes which only clients write.
+    /// The nodes that buy, or that write notes which only clients write. They are in the order of their ids.
     pub clients: Vec<NodeId>,
     /// The servers that have the lock: all nodes with no other role.
     pub servers: Vec<NodeId>,
@@ -32,6 +32,15 @@ pub struct Roles {
 }
 
 impl Roles {
+    /// Returns the place of a node in [`Roles::clients`]. A shop can have thousands.
+    pub fn place_of_client(&self, node: NodeId) -> Option<usize> {
+        self.clients.binary_search(&node).ok()
+    }
+
+    pub fn is_client(&self, node: NodeId) -> bool {
+        self.place_of_client(node).is_some()
+    }
+
     /// Finds the roles in a history.
     pub fn of(history: &History) -> Self {
         let (mut locks, mut elections, mut has_threads) = (BTreeSet::new(), BTreeSet::new(), false);

@@ -358,8 +358,7 @@ impl<'a> State<'a> {
             return Cell::Sign(Glyph::Shared);
         }
         let owner = self.owners.owner(&grant);
-        let number =
-            owner.and_then(|owner| self.roles.clients.iter().position(|one| *one == owner));
+        let number = owner.and_then(|owner| self.roles.place_of_client(owner));
         number.map_or(Cell::Sign(Glyph::Stranger), |number| Cell::Owner(number + 1))
     }
 }

@@ -92,12 +92,17 @@ impl<'r> Run<'r> {
         is_worth && !is_just_sent && !is_named && !self.is_hidden(it)
     }
 
+    /// This is asked of each request of a run, and its result for the caller does not matter.
     pub fn is_hidden(&self, it: &Exchange<'_>) -> bool {
-        matches!(self.shown(it), Some(Shown::Nothing))
+        matches!(self.shown_with(it, false), Some(Shown::Nothing))
     }
 
     /// Returns the request as the real library makes it, if the model's differs. A user's own lock is real.
     fn shown(&self, it: &Exchange<'_>) -> Option<Shown> {
+        self.shown_with(it, it.has_changed() && self.has_brought_lock(it))
+    }
+
+    fn shown_with(&self, it: &Exchange<'_>, has_lock: bool) -> Option<Shown> {
         let reply = it.reply.as_ref().and_then(|it| match self.history.record(it.1)?.event {
             Event::Sent(reply) => Some(&self.history.message(reply).message),
             _ => None,
@@ -108,7 +113,7 @@ impl<'r> Run<'r> {
             reply,
             script: it.script.iter().map(|it| &it.1).collect(),
             uses_token: self.uses_token,
-            has_lock: it.has_changed() && self.has_brought_lock(it),
+            has_lock,
         };
         PRODUCTS.iter().find_map(|it| (it.shown)(&sent))
     }

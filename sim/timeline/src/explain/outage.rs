@@ -82,7 +82,7 @@ impl Run<'_> {
         let exchanges = Exchanges::of(self.history, span.1, &[]);
         let is_of_outage = |it: &&Exchange<'_>| {
             self.roles.servers.contains(&it.server)
-                && self.roles.clients.contains(&it.client)
+                && self.roles.is_client(it.client)
                 && !it.is_push()
                 && span.0 <= self.at(it.sent)
                 && self.at(it.sent) + super::LATE < span.1

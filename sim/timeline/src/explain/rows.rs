@@ -196,7 +196,7 @@ impl Run<'_> {
         let fault = self.history.incidents().next().map_or(RecordId(u32::MAX), |it| it.0);
         let is_wanted = |node, record| {
             let is_of_stall = self.stall.as_ref().is_some_and(|it| record > fault.min(it.since))
-                && self.roles.clients.contains(&node);
+                && self.roles.is_client(node);
             (is_of_stall || self.is_in_turn(node, record) && record <= self.focus.end)
                 && self.steps.iter().all(|it| it.record != record)
         };

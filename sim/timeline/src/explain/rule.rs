@@ -5,6 +5,7 @@
 //! * the calls that were lost or late, and the client's next one;
 //! * in a stall, the changes since it began, the calls that repeat, and the last ones of each waiter.
 
+use fencepost_core::lookup::Lookup;
 use fencepost_core::machine::NodeId;
 use fencepost_core::note::Note;
 
@@ -28,7 +29,11 @@ const LAST_CALLS: usize = 2;
 
 impl<'r> Run<'r> {
     pub fn choose<'c>(&self, calls: &'c [Call<'r>]) -> Vec<Chosen<'c, 'r>> {
-        let behind = Vec::from_iter(self.steps.iter().map(|it| self.behind(it)));
+        // The first step behind each request. A busy run has a million calls, and few of them have a step.
+        let mut steps = Lookup::default();
+        for (place, step) in self.steps.iter().enumerate().rev() {
+            self.behind(step).into_iter().for_each(|sent| _ = steps.insert(sent.0, place));
+        }
         let earlier = self
             .earlier_losses()
             .into_iter()
@@ -38,8 +43,8 @@ impl<'r> Run<'r> {
         let mut chosen = Vec::new();
         for call in calls {
             let (first, is_hit) = (call.first(), self.is_hit(call));
-            let is_among = |sent: &Vec<RecordId>| call.0.iter().any(|it| sent.contains(&it.sent));
-            let step = behind.iter().position(is_among).filter(|_| is_hit || !first.is_routine());
+            let step = call.0.iter().filter_map(|it| steps.get(&it.sent.0).copied()).min();
+            let step = step.filter(|_| is_hit || !first.is_routine());
             if !self.roles.servers.contains(&first.server) {
                 // The steps tell the work at the store. They lack only what was late.
                 let end = first.received.or(first.closed.map(|it| it.0)).max(first.arrived);
@@ -55,7 +60,7 @@ impl<'r> Run<'r> {
             let is_retry = &mut follows_hit[usize::from(first.client.0)];
             let is_news = is_hit || !first.is_routine();
             let is_chosen = step.is_some()
-                || is_among(&also)
+                || call.0.iter().any(|it| also.contains(&it.sent))
                 || is_news && self.is_wanted(call, is_hit, *is_retry);
             if is_news && !first.is_push() {
                 // A client first has to connect again.
@@ -162,7 +167,7 @@ impl<'r> Run<'r> {
         if self.stall.is_none() && place > self.focus.end {
             return false;
         }
-        if !self.roles.clients.contains(&client) {
+        if !self.roles.is_client(client) {
             return true;
         }
         let hold = self.holds[..self.holds.partition_point(|it| it.begin < first.sent)]

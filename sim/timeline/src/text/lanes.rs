@@ -99,7 +99,7 @@ impl Columns {
         let most_buyers = (room / columns.buyer_width).clamp(1, MOST_BUYERS);
         let mut drawn = VecSet::new();
         for node in violations.chain(hit).chain(roles.clients.iter().copied()) {
-            if drawn.len() < most_buyers && roles.clients.contains(&node) {
+            if drawn.len() < most_buyers && roles.is_client(node) {
                 drawn.insert(node);
             }
         }

@@ -266,7 +266,7 @@ fn name<'o>(machines: &Machines<'o>, client: Option<NodeId>) -> &'o str {
 }
 
 fn place(machines: &Machines<'_>, client: Option<NodeId>) -> Option<usize> {
-    machines.state.roles.clients.iter().position(|it| Some(*it) == client)
+    machines.state.roles.place_of_client(client?)
 }
 
 fn client(machines: &Machines<'_>, node: NodeId, place: usize) -> Content {

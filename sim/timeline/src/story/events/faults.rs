@@ -125,7 +125,7 @@ impl Teller<'_, '_> {
     fn need_of(&self, id: FaultId) -> Need {
         let run = &self.machines.outcome.run;
         let is_bystander = |node: &NodeId| {
-            self.machines.state.roles.clients.contains(node)
+            self.machines.state.roles.is_client(*node)
                 && self.focus.turns.iter().all(|it| it.client != *node)
         };
         let first = run.history.record(self.first).map(|it| it.at.elapsed());

@@ -94,7 +94,7 @@ impl Teller<'_, '_> {
         }
         let (client, server, roles) = (message.from, message.to, self.machines.state.roles);
         if self.machines.rank(server).is_none_or(|it| !matches!(it, Rank::Leader | Rank::Follower))
-            || !roles.clients.contains(&client)
+            || !roles.is_client(client)
         {
             return;
         }

@@ -72,8 +72,7 @@ impl Teller<'_, '_> {
     fn lock_is_loaded(&mut self) {
         let (server, state) = (self.record.node, &self.machines.state);
         // A key that a client sets after the restart is a new one.
-        let is_new =
-            state.brought_by(self.record).is_some_and(|it| state.roles.clients.contains(&it.from));
+        let is_new = state.brought_by(self.record).is_some_and(|it| state.roles.is_client(it.from));
         let known = self.restarted.iter().position(|it| it.0 == server && !is_new);
         let Some((known, owner)) = known.zip(self.survivor(server)) else { return };
         let [name, whose] = [server, owner].map(|it| self.name(it));
