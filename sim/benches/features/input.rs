@@ -5,11 +5,12 @@ use fencepost_core::random::Random;
 
 type Preset = fn() -> Scenario;
 
-const SYSTEMS: [(&str, Preset); 4] = [
-    ("Redis", Scenario::redis),
-    ("Sentinel", Scenario::sentinel),
-    ("RedLock", Scenario::redlock),
-    ("ZooKeeper", Scenario::zookeeper),
+/// Each system has its name, its row in `fencepost compare`, and its preset.
+const SYSTEMS: [(&str, &str, Preset); 4] = [
+    ("Redis", "set-nx", Scenario::redis),
+    ("Sentinel", "set-nx-sentinel", Scenario::sentinel),
+    ("RedLock", "redlock", Scenario::redlock),
+    ("ZooKeeper", "curator", Scenario::zookeeper),
 ];
 
 const LIBRARIES: [&str; 5] = [
@@ -20,6 +21,9 @@ const LIBRARIES: [&str; 5] = [
     "curator@zookeeper",
 ];
 
+/// Otherwise a run would last for a turn of each buyer, and its events would grow with their square.
+const FAILS_WITHIN: Duration = Duration::from_secs(30);
+
 #[derive(Clone, Copy, PartialEq)]
 pub enum Size {
     Small,
@@ -28,6 +32,7 @@ pub enum Size {
 
 pub struct Input {
     system: &'static str,
+    pub compared: &'static str,
     /// A sale under random faults.
     pub random: Scenario,
     /// The same sale with a pause that outlasts the lease.
@@ -41,7 +46,7 @@ impl Input {
     /// The large input has `growth` times the buyers of the small one.
     pub fn draw(seed: u64, row: u64, size: Size, growth: u16) -> Self {
         let mut random = Random::new(seed, row);
-        let (system, sale) = SYSTEMS[random.below(SYSTEMS.len() as u64) as usize];
+        let (system, compared, sale) = SYSTEMS[random.below(SYSTEMS.len() as u64) as usize];
         let buyers = random.range(2..=4) as u16 * if size == Size::Large { growth } else { 1 };
         let sale = sale().but(|s| (s.shop.buyers, s.seed) = (buyers, random.below(1_000)));
         let length = Duration::from_millis(random.range(7_000..=9_000));
@@ -49,7 +54,8 @@ impl Input {
         let work = ["--set".to_owned(), format!("work={}ms", random.range(500..=3_000))];
         Self {
             system,
-            failing: sale.clone().with_faults([pause]),
+            compared,
+            failing: sale.clone().with_faults([pause]).but(|s| s.duration = FAILS_WITHIN),
             random: sale,
             library: LIBRARIES[random.below(LIBRARIES.len() as u64) as usize],
             settings: if size == Size::Small { work.into() } else { Vec::new() },
@@ -57,7 +63,12 @@ impl Input {
     }
 }
 
-pub fn describe([small, large]: &[Input; 2]) -> String {
+pub fn describe(feature: &str, [small, large]: &[Input; 2]) -> String {
     let [few, many] = [small, large].map(|it| it.random.shop.buyers);
-    format!("{}, {few} and {many} buyers", small.system)
+    match feature {
+        "check" => small.library.to_owned(),
+        "compare" => format!("{}, {few} and {many} seeds", small.compared),
+        "try" | "serve" => format!("Redis, {few} and {many} clients"),
+        _ => format!("{}, {few} and {many} buyers", small.system),
+    }
 }

@@ -8,6 +8,7 @@
 //! program, which has to have the same profile.
 
 mod input;
+mod programs;
 mod rows;
 
 use std::error::Error;
@@ -31,6 +32,9 @@ struct Options {
 }
 
 fn main() -> Result {
+    if std::env::args().any(|it| it == programs::SELL) {
+        return programs::sell();
+    }
     // `cargo test --benches` builds it without optimisation.
     if !std::env::args().any(|it| it == "--bench") {
         println!("run it as: cargo bench -p fencepost --bench features --profile release");
@@ -51,15 +55,11 @@ fn main() -> Result {
         let inputs =
             [Size::Small, Size::Large].map(|it| Input::draw(options.seed, number, it, *growth));
         let [small, large] = [measure(work, &inputs[0], new)?, measure(work, &inputs[1], new)?];
-        let old = options.old.as_ref().filter(|_| matches!(work, Work::Command(_)));
+        let old = options.old.as_ref().filter(|_| matches!(work, Work::Command(_) | Work::Serve));
         let old = old.map(|it| measure(work, &inputs[1], it)).transpose()?;
         println!(
             "| {interface} | `{feature}` | {} | {small:.1?} | {large:.1?} | {} | {} |",
-            if feature == "check" {
-                inputs[0].library.to_owned()
-            } else {
-                input::describe(&inputs)
-            },
+            input::describe(feature, &inputs),
             large.as_micros() / small.as_micros().max(1),
             old.map(|it| format!("{it:.1?}")).unwrap_or_default(),
         );

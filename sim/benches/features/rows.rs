@@ -8,8 +8,8 @@ use std::process::{Command, Stdio};
 use fencepost::prelude::*;
 use serde_json::json;
 
-use super::Result;
 use super::input::Input;
+use super::{Result, programs};
 
 const FORMATS: [&str; 11] = [
     "text",
@@ -26,7 +26,7 @@ const FORMATS: [&str; 11] = [
 ];
 
 /// How many times as many buyers the large input has. A search of all moments grows with their square.
-const ONE_RUN: u16 = 100;
+const ONE_RUN: u16 = 30;
 const MANY_RUNS: u16 = 10;
 const ALL_MOMENTS: u16 = 3;
 
@@ -38,8 +38,9 @@ pub struct Row {
 }
 
 pub enum Work {
-    /// The arguments of the program. `FAILING`, `RANDOM` and `LIBRARY` stand for the input.
+    /// The arguments of the program. The words in capitals stand for the input.
     Command(String),
+    Serve,
     Call(fn(&Input) -> Result),
     /// The name of a request of the lab's page.
     Lab(&'static str),
@@ -66,6 +67,9 @@ pub fn all() -> Vec<Row> {
         command("likelihood", "FAILING --points 5 --continuations 20", MANY_RUNS),
         command("exhaust", "RANDOM --kinds pause --at-changes", ALL_MOMENTS),
         command("check", "LIBRARY", 1),
+        command("compare", "--rows COMPARED --seeds BUYERS", MANY_RUNS),
+        command("try", "--copies BUYERS -- SELLER", ALL_MOMENTS),
+        row("command", "serve", MANY_RUNS, Work::Serve),
     ];
     all.extend(FORMATS.map(format));
     all.extend([
@@ -118,6 +122,7 @@ impl Work {
                     }
                 })
             }
+            Self::Serve => Box::new(move || programs::serve(program, input.random.shop.buyers)),
             Self::Call(call) => Box::new(move || call(input)),
             Self::Lab(name) => {
                 // A request for more seeds would end after a fixed time.
@@ -146,6 +151,12 @@ fn arguments(line: &str, input: &Input) -> Result<Vec<String>> {
             }
             "LIBRARY" => {
                 all.extend([input.library.to_owned()].into_iter().chain(input.settings.clone()))
+            }
+            "COMPARED" => all.push(input.compared.to_owned()),
+            "BUYERS" => all.push(input.random.shop.buyers.to_string()),
+            "SELLER" => {
+                let program = std::env::current_exe()?.display().to_string();
+                all.extend([program, programs::SELL.to_owned()]);
             }
             _ => all.push(word.to_owned()),
         }
