@@ -1,6 +1,7 @@
 //! What fencepost claims, told as tests: a module for each subject. `cargo test --test claims laws::` runs one of them.
 
 mod anytime;
+mod causes;
 mod consul;
 mod corpus;
 mod cures;

@@ -268,11 +268,15 @@ fn a_fault_only_shifts_the_timing_if_the_same_mechanism_fails_without_it() {
 }
 
 #[test]
-fn so_does_the_pause_of_an_earlier_holder() {
+fn the_pause_of_an_earlier_holder_is_the_cause_of_its_own_step() {
     let lock = ["'redis'", "'set-nx', ttl = '5s'"];
     says(
         &drawn(21_000_000, lock, 90, ", hold = '1s..4s'", "max = 6, pairs = true"),
-        &["buyer-3 pauses for 25 s. (timing only)", "!also needs"],
+        &[
+            "↯ The process of buyer-3 pauses",
+            "at 5.559s. The key of buyer-3 expired",
+            "!also needs",
+        ],
     );
 }
 

@@ -20,6 +20,8 @@ pub struct Link {
     pub fault: FaultId,
     /// It fits after "because".
     pub clause: String,
+    /// The clause without its subject, if the fault has held a request up.
+    pub effect: Option<String>,
     /// Whether the history proves it to be a cause. Any other link is dropped if the seed fails without its fault too.
     pub is_certain: bool,
     /// Whether it is the likeliest cause. That makes it certain only if the failure needs no other fault.
@@ -32,7 +34,15 @@ pub struct Link {
 
 impl Link {
     pub const fn new(fault: FaultId, clause: String, is_certain: bool) -> Self {
-        Self { fault, clause, is_certain, is_main: false, lasted: Duration::ZERO, is_final: false }
+        Self {
+            fault,
+            clause,
+            effect: None,
+            is_certain,
+            is_main: false,
+            lasted: Duration::ZERO,
+            is_final: false,
+        }
     }
 }
 
@@ -195,15 +205,17 @@ impl<'r> Run<'r> {
                     FaultClass::Kills | FaultClass::CutsPower | FaultClass::Other => "interrupted",
                     _ => "held up",
                 };
+                let effect = || Some(format!("{verb} {what}"));
                 let clause = || format!("{} {verb} {what}", self.noun(fault));
                 let place = all.iter().position(|it| it.0.fault == fault).unwrap_or_else(|| {
-                    all.push((Link::new(fault, clause(), false), span.0, span.length()));
+                    let link = Link { effect: effect(), ..Link::new(fault, clause(), false) };
+                    all.push((link, span.0, span.length()));
                     all.len() - 1
                 });
                 let (link, since, named) = &mut all[place];
                 // The first request stands for its retries, unless a later one has waited far longer.
                 if span.length() > 2 * *named + super::LATE {
-                    (link.clause, *named) = (clause(), span.length());
+                    (link.clause, link.effect, *named) = (clause(), effect(), span.length());
                 }
                 link.lasted = link.lasted.max(span.1.saturating_since(*since));
                 link.is_final |= exchange.closed.is_some();
@@ -216,12 +228,18 @@ impl<'r> Run<'r> {
     fn in_the_way(&self, it: &Exchange<'_>) -> Vec<(FaultId, Span, String)> {
         let [client, server] = [it.client, it.server].map(|it| self.name(it));
         let end = |next: Option<RecordId>| {
-            next.or(it.closed.map(|it| it.0)).map_or(self.until, |it| self.at(it))
+            // A dead client waits for nothing.
+            let death =
+                || self.history.deaths().find(|one| one.1.node == it.client && it.sent < one.0);
+            let end = next.or(it.closed.map(|it| it.0)).map(|it| self.at(it));
+            end.unwrap_or_else(|| death().map_or(self.until, |it| it.1.at.min(self.until)))
         };
         let request = || {
             let what = match it.message {
                 None => "connection".to_owned(),
-                Some(message) if !self.roles.servers.contains(&it.server) => {
+                Some(message)
+                    if !self.is_to_lock(it) && !self.roles.watchers.contains(&it.server) =>
+                {
                     message.word().into_owned()
                 }
                 Some(_) if it.is_ping() => "heartbeat".to_owned(),

@@ -11,17 +11,16 @@ use fencepost_core::machine::NodeId;
 use fencepost_core::note::Note;
 use fencepost_faults::{Action, FaultClass};
 
-use super::blame::{Link, Span, Struck};
+use super::blame::{Link, Span};
 use super::exchanges::Exchange;
-use super::facts::{Kept, Loss, Wiped};
+use super::facts::{Kept, Wiped};
 use super::{LATE, Run};
 use crate::judge::Hold;
 use crate::scenario::Backend;
 use crate::story::focus::{Turn, sender};
-use crate::story::machines::Rank;
 use crate::words::{capitalised, list};
 use crate::world::SimTime;
-use crate::world::history::{FaultId, Record, RecordId};
+use crate::world::history::{FaultId, RecordId};
 
 /// The faults that the sentences have named so far.
 #[derive(Default)]
@@ -149,107 +148,6 @@ impl<'r> Run<'r> {
             links.extend(self.holdups(first.node, Span(self.at(asked), first.from), &is_missed));
         }
         links.into_iter().map(|it| Link { is_certain: false, is_main: false, ..it }).collect()
-    }
-
-    /// Returns the last promotion of one of two servers before a record.
-    fn promotion(&self, servers: [NodeId; 2], until: RecordId) -> Option<&'r Record> {
-        let earlier = self.history.notes().take_while(|it| it.0 < until);
-        let own = earlier.filter(|it| servers.contains(&it.1.node));
-        own.filter(|it| Rank::after(it.2) == Some(Rank::Master)).last().map(|it| it.1)
-    }
-
-    /// Returns a further sentence if the old master has made one of two grants after the faults of the failover had begun.
-    pub fn kept_granting(&self, both: [&Hold; 2], failover: &[Link]) -> Option<String> {
-        let [one, other] = both.map(|it| self.history.record(it.granted));
-        let grants = [one?, other?];
-        let promotion = self.promotion(grants.map(|it| it.node), both[1].begin)?;
-        let began = failover.iter().filter_map(|it| self.fault(it.fault).began_at).max()?;
-        let (grant, hold) = grants.into_iter().zip(both).find(|it| it.0.node != promotion.node)?;
-        (began < grant.at).then(|| {
-            let [old, holder] = [grant.node, hold.node].map(|it| self.name(it));
-            format!(
-                " The old master {old} kept granting the lock: {holder} got it there at {}.",
-                hold.from
-            )
-        })
-    }
-
-    /// Returns further sentences if a grant was lost on a master that another one had replaced.
-    pub fn on_old_master(&self, loss: &Loss, chain: &mut Chain) -> Option<String> {
-        let earlier = self.history.notes().take_while(|it| it.0 < loss.record);
-        let promotions = earlier.filter(|it| Rank::after(it.2) == Some(Rank::Master));
-        let (_, promotion, _) = promotions.last().filter(|_| loss.is_on_old_master)?;
-        let links = self.behind_failover([loss.server, promotion.node], loss.granted, loss.record);
-        chain.is_open_among_servers = true;
-        // The same fault has often delayed the release, and has to be named again.
-        let causes = list(&Vec::from_iter(links.iter().map(|it| it.clause.clone())));
-        chain.links.extend(links);
-        let (old, colon) = (self.name(loss.server), if causes.is_empty() { "" } else { ": " });
-        Some(format!(" That was on {old}, an old master that still took writes{colon}{causes}."))
-    }
-
-    /// Returns why two servers were masters, and why the one lacked what the other had written at a record.
-    pub fn behind_failover(
-        &self,
-        [old, new]: [NodeId; 2],
-        written: RecordId,
-        until: RecordId,
-    ) -> Vec<Link> {
-        let Some(promotion) = self.promotion([old, new], until) else { return Vec::new() };
-        let (heir, before) = (promotion.node, Span(SimTime::ZERO, promotion.at));
-        let master = if heir == new { old } else { new };
-        let judges = match self.roles.watchers.is_empty() {
-            true => self.roles.servers.clone(),
-            false => self.roles.watchers.iter().copied().collect(),
-        };
-        // Only an operator can make the Sentinels replace a master that they have not found down.
-        let is_found_down = |since: SimTime| {
-            let mut notes =
-                self.history.notes().filter(|it| (since..=promotion.at).contains(&it.1.at));
-            self.roles.watchers.is_empty()
-                || notes.any(|it| matches!(it.2, Note::Sentinel { event: "+odown", .. }))
-        };
-        let hides_master = |it: &Struck<'_>| match it.action {
-            Action::Failover { .. } => true,
-            _ if !is_found_down(it.span.0) => false,
-            Action::Partition(_) | Action::OneWayPartition(_) | Action::Delay { .. } => {
-                judges.iter().filter(|one| self.is_between(it, master, **one)).count() * 2
-                    >= judges.len()
-            }
-            _ => it.stops_process() && self.is_on(it, master),
-        };
-        let all = Vec::from_iter(self.struck(before).filter(hides_master));
-        // A master that is back before the next fault begins has only lost the link to its replica.
-        let is_back = |it: &&Struck<'_>| {
-            let is_death = matches!(it.action, Action::Crash { .. } | Action::PowerLoss { .. });
-            is_death && all.iter().any(|next| it.span.1 < next.span.0)
-        };
-        let (restarts, causes): (Vec<&Struck<'_>>, Vec<_>) = all.iter().partition(is_back);
-        // Of several, the runs without each one tell which has led to it.
-        let led = |it: &Struck<'_>| {
-            let clause =
-                format!("{} led to the promotion of {}", self.noun(it.id), self.name(heir));
-            let is_main = causes.len() == 1;
-            let is_certain = is_main && matches!(it.action, Action::Failover { .. });
-            Link { is_main, ..Link::new(it.id, clause, is_certain) }
-        };
-        let mut links = Vec::from_iter(causes.iter().copied().map(led));
-        if links.is_empty() {
-            return links;
-        }
-        let breaks_link = |it: &&Struck<'_>| heir == new && it.span.0 < self.at(written) + LATE;
-        links.extend(restarts.into_iter().filter(breaks_link).map(|it| {
-            Link::new(it.id, format!("{} interrupted the replication", self.noun(it.id)), false)
-        }));
-        let copying = Span(self.at(written), promotion.at).within(before).filter(|_| heir == new);
-        let stops_copy = |it: &Struck<'_>| {
-            it.stops_process() && self.is_on(it, new) && it.span.0 < self.at(written) + LATE
-                || self.has_hit_link(it, [old, new]) && it.span.0 < self.at(written) + LATE
-        };
-        links.extend(copying.into_iter().flat_map(|it| self.struck(it)).filter(stops_copy).map(
-            |it| Link::new(it.id, format!("{} held up the replication", self.noun(it.id)), false),
-        ));
-        links
     }
 
     /// Returns what has delayed the write of a turn on its way.

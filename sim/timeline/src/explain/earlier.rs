@@ -87,11 +87,12 @@ impl<'r> Run<'r> {
         ));
         let others =
             self.turns.iter().filter(|it| !self.focus.turns.contains(it)).filter_map(|turn| {
-                losses.iter().find(|it| {
+                let mut own = losses.iter().filter(|it| {
                     it.owner == turn.client
                         && it.remover.is_none()
                         && (turn.asked..turn.until).contains(&it.granted)
-                })
+                });
+                if self.is_majority { own.take(self.deciding_losses()).last() } else { own.next() }
             });
         let mut all = Vec::from_iter(chain.into_iter().rev().take(2));
         all.extend(Vec::from_iter(

@@ -10,6 +10,7 @@ use super::records_until;
 use crate::describe::{self, View as _};
 use crate::owners::{Asker, End, Place};
 use crate::story::machines::{Machines, Rank};
+use crate::story::succession::Promotion;
 use crate::world::SimTime;
 use crate::world::history::{Event, FaultId, MessageId, Record, RecordId};
 
@@ -71,6 +72,7 @@ pub struct Facts {
     pub reports: Vec<Report>,
     /// The servers that only copy another one at the end.
     pub replicas: Vec<NodeId>,
+    pub promotions: Vec<Promotion>,
     pub has_leader: bool,
     /// What a lock is on these servers: `key`, `znode` or `lock`.
     pub noun: &'static str,
@@ -147,6 +149,7 @@ impl Facts {
                 }));
             }
         }
+        facts.promotions = machines.succession.promotions;
         facts
     }
 

@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use fencepost_core::lean::Order as _;
-use fencepost_core::machine::NodeId;
 use fencepost_faults::{Action, FaultClass};
 
 use super::blame::{Link, Span, Struck};
@@ -16,7 +15,6 @@ use super::{LATE, Run, is_late, rounded};
 use crate::judge::Hold;
 use crate::owners::End;
 use crate::owners::zookeeper::session_in;
-use crate::story::machines::Rank;
 use crate::words::spaced;
 use crate::world::SimTime;
 use crate::world::history::{Event, RecordId, SignedNanos};
@@ -68,6 +66,13 @@ impl<'r> Run<'r> {
             format!(", after it had opened a new one at {at}{reused}")
         });
         let how = after.or(left).unwrap_or_default();
+        if let Some(origin) = first.or(own).filter(|it| links.is_empty() && self.is_outlasted(it)) {
+            chain.is_whole = true;
+            let name = self.name(origin.owner);
+            return format!(
+                "{how}, because the work of {name} took longer than its lease and no renewal was sent"
+            );
+        }
         match silence {
             // The faults explain the silence, and not the end of the session.
             Some(silence) => format!(
@@ -228,6 +233,18 @@ impl<'r> Run<'r> {
         self.struck(self.lease_of(loss)).filter(is_slow).map(link).collect()
     }
 
+    /// A client times its renewals with its own clock too. Libraries leave a margin, which a small drift does not use up.
+    fn slow_renewals(&self, loss: &Loss, lease: Span) -> Vec<Link> {
+        let is_slow = |it: &Struck<'_>| {
+            matches!(it.action, Action::ClockDrift { ppm: ..=-250_000, .. })
+                && self.is_on(it, loss.owner)
+        };
+        let link = |it: Struck<'_>| {
+            Link::new(it.id, format!("{} delayed its renewals", self.noun(it.id)), false)
+        };
+        self.struck(lease).filter(is_slow).map(link).collect()
+    }
+
     /// Returns the lease that nothing renews, if a holder has worked beyond its end without a fault.
     fn outlasted_second_lease(&self, loss: &Loss) -> Option<Duration> {
         let held = Span(self.at(loss.granted), self.at(loss.record));
@@ -267,7 +284,9 @@ impl<'r> Run<'r> {
             links = longest(links, lease.length());
             if links.is_empty() && clocks.is_empty() {
                 links = self.before_leader(loss, lease);
-                links.extend(self.behind_silence(loss));
+                let silence = self.silence(loss);
+                links.extend(silence.into_iter().flat_map(|it| self.behind_silence(owner, it)));
+                links.extend(self.slow_renewals(loss, lease));
             }
             // A wait for the store stops no renewal. It only keeps the holder at work until the lock is gone.
             let is_explained = !links.is_empty() || !clocks.is_empty();
@@ -347,48 +366,6 @@ impl<'r> Run<'r> {
             Link::new(it.id, clause, false)
         };
         self.struck(lease).filter(is_in_the_way).map(link).collect()
-    }
-
-    /// A follower that loses its leader closes the connections of its clients, and takes none until it has a new one.
-    fn behind_silence(&self, loss: &Loss) -> Vec<Link> {
-        let Some(Span(since, _)) = self.silence(loss) else { return Vec::new() };
-        let earlier = || self.history.notes().take_while(|it| it.1.at <= since);
-        let leader = earlier().filter(|it| Rank::after(it.2) == Some(Rank::Leader)).last();
-        let own =
-            self.exchanges.all.iter().rfind(|it| {
-                it.client == loss.owner && self.is_to_lock(it) && self.at(it.sent) < since
-            });
-        let Some((leader, follower)) = leader.map(|it| it.1.node).zip(own.map(|it| it.server))
-        else {
-            return Vec::new();
-        };
-        let has_left = earlier().any(|it| {
-            it.1.node == follower
-                && since < it.1.at + LATE
-                && Rank::after(it.2) == Some(Rank::Follower)
-        });
-        let others = || self.roles.servers.iter().filter(|it| **it != leader);
-        let is_in_the_way = |it: &Struck<'_>| {
-            let parts = |other: &NodeId| {
-                self.has_hit_link(it, [*other, leader]) || self.has_hit_link(it, [leader, *other])
-            };
-            match follower == leader {
-                true => others().all(parts),
-                false => parts(&follower) || it.stops_process() && self.is_on(it, leader),
-            }
-        };
-        let [client, server] = [loss.owner, follower].map(|it| self.name(it));
-        let whom = match follower == leader {
-            true => "its followers".to_owned(),
-            false => format!("the leader {}", self.name(leader)),
-        };
-        let link = |it: Struck<'_>| {
-            let noun = self.noun(it.id);
-            let clause = format!("{noun} kept {server}, the server of {client}, from {whom}");
-            Link::new(it.id, clause, false)
-        };
-        let faults = self.struck(Span(since, since)).filter(|_| has_left);
-        faults.filter(is_in_the_way).map(link).collect()
     }
 
     /// A database's session lives as long as its connection, on which only TCP sends heartbeats.

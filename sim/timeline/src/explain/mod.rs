@@ -11,6 +11,8 @@
 //! page         writes it all                    reruns   the same seed with a token, and with fewer faults
 //! told         the steps for a diagram          defence  the same seed with a defence that works
 //! violations   a ✖ for each reported kind       replicas why WAIT and the replicas did not save a write
+//! others       the faults behind the other ✖    failover the promotions between two masters
+//! needs        faults that no chain reaches     ensemble a lost connection, and a stale read
 //! sale/        all of this for a user's own sale
 //! ```
 
@@ -19,10 +21,14 @@ mod calls;
 mod chain;
 mod defence;
 mod earlier;
+mod ensemble;
 mod exchanges;
 mod facts;
+mod failover;
 mod lease;
 mod names;
+mod needs;
+mod others;
 mod outage;
 mod page;
 mod redis_stock;
@@ -53,14 +59,14 @@ use self::rows::Row;
 use self::stall::{Stall, is_stall};
 pub use self::told::{Command, Told};
 use crate::describe::LATE;
-use crate::judge::{Hold, Level, ViolationKind, holds};
+use crate::judge::{Hold, Level, Violation, ViolationKind, holds};
 use crate::roles::Roles;
 use crate::scenario::{Backend, Fencing, Outcome, Scenario};
 use crate::story::Story;
 use crate::story::focus::{Focus, Turn};
 use crate::story::machines::Machines;
 use crate::story::steps::{Need, Step, Tone};
-use crate::words::{list, spaced};
+use crate::words::spaced;
 use crate::world::history::{FaultId, History, Record, RecordId};
 use crate::world::replay::Replay;
 use crate::world::{FaultOutcome, SimTime};
@@ -105,6 +111,8 @@ struct Run<'r> {
     replay: &'r Replay,
     exchanges: &'r Exchanges<'r>,
     stall: Option<Stall>,
+    /// The violations that have a `✖` among these steps.
+    marked: Vec<&'r Violation>,
     /// The faults without which the seed fails in the same way.
     needless: Vec<FaultId>,
 }
@@ -202,6 +210,7 @@ impl Explanation {
             replay,
             exchanges: &Exchanges::of(history, until, &replay.details),
             stall: None,
+            marked: Vec::new(),
             needless: Vec::new(),
         };
         run.find_stall();
@@ -211,6 +220,7 @@ impl Explanation {
         // The story of a refusal has two holders, but is about no violation.
         let violation =
             focus.violation.or(outcome.verdict.violations.iter().rfind(|it| it.at <= end));
+        run.marked = run.marked_until(end);
         let has_struck =
             |it: &(_, &FaultOutcome)| it.1.fired && it.1.began_at.is_some_and(|it| it <= end);
         let struck = Vec::from_iter(
@@ -220,7 +230,7 @@ impl Explanation {
         let mut reruns = reruns.zip(violation);
         let tried = reruns
             .as_mut()
-            .map(|(reruns, it)| reruns.needless(it, &struck, &run.argument(level).2));
+            .map(|(reruns, it)| reruns.needless(it, &run.marked, &struck, &run.argument(level).2));
         let is_tried = matches!(tried, Some(Ok(_)));
         run.needless = match tried {
             Some(Err((needless, reason))) => {
@@ -243,15 +253,16 @@ impl Explanation {
         if let Some((reruns, violation)) = &mut reruns {
             let needed =
                 Vec::from_iter(struck.iter().copied().filter(|it| !run.needless.contains(it)));
-            timing.extend(reruns.only_for_timing(violation.kind, &needed, &unexplained));
+            timing.extend(reruns.only_for_timing(
+                violation.kind,
+                &run.marked,
+                &needed,
+                &unexplained,
+            ));
             timing.order();
             unexplained.retain(|it| !timing.contains(it));
         }
-        let needs = (!unexplained.is_empty()).then(|| {
-            let also = if chain.links.is_empty() { "" } else { " also" };
-            let nouns = Vec::from_iter(unexplained.iter().map(|it| run.noun(*it)));
-            format!("To fail in this way, this seed{also} needs {}.", list(&nouns))
-        });
+        let needs = run.needs(&unexplained, chain.is_whole || !chain.links.is_empty());
         let is_unused = run.uses_token && scenario.fencing() == Fencing::Off;
         let unused = is_unused.then(|| UNUSED_TOKENS.to_owned());
         let needs = Vec::from_iter(unproved.into_iter().chain(needs).chain(unused));
@@ -262,7 +273,13 @@ impl Explanation {
         // A page has both, so an id needs the same name in them.
         let mut names = names::Names::new(&run.exchanges.all, &roles.clients);
         let (mut rows, mut told) = (run.rows(&calls, &mut names), run.told(&calls, &mut names));
-        for (faults, remark) in [(&run.needless, " (not needed)"), (&timing, " (timing only)")] {
+        // The further runs say nothing about a kind of violation that has its `✖` after the story.
+        let is_later =
+            |kind| !run.marked.iter().copied().chain(violation).any(|it| it.kind == kind);
+        let scope = violation.filter(|_| outcome.verdict.kinds().into_iter().any(is_later));
+        let scope = scope.map(|it| format!(" for the violation at {}", it.at)).unwrap_or_default();
+        for (faults, remark) in [(&run.needless, "not needed"), (&timing, "timing only")] {
+            let remark = &format!(" ({remark}{scope})");
             for row in rows.iter_mut().filter(|it| it.fault.is_some_and(|it| faults.contains(&it)))
             {
                 row.tone = Some(Tone::Plain);
@@ -309,7 +326,9 @@ impl<'r> Run<'r> {
             cause = self.foreign_release(&mut chain);
         }
         let effect = self.effect(cause.is_some(), &mut chain);
-        (cause, effect, chain)
+        let others = self.other_causes(cause.is_some(), &mut chain);
+        let effect = Vec::from_iter(effect.into_iter().chain(others)).join(" ");
+        (cause, Some(effect).filter(|it| !it.is_empty()), chain)
     }
 
     /// Removes the ends of the needless faults, and those for which the story had no room.
@@ -317,8 +336,13 @@ impl<'r> Run<'r> {
         let is_needless = |it: &Step| it.fault.is_some_and(|it| self.needless.contains(&it));
         let begins =
             Vec::from_iter(self.steps.iter().filter(|it| is_needless(it)).map(|it| it.record));
+        // A promotion rests on each earlier fault among the servers, and the story can rest on that promotion.
+        let causes = self.steps.iter().filter(|it| it.need <= Need::Cause);
+        let bases = BTreeSet::from_iter(causes.flat_map(|it| it.rests_on.iter().copied()));
         self.steps.retain(|it| {
-            let is_end = it.need > Need::Cause && it.rests_on.iter().any(|it| begins.contains(it));
+            let is_end = it.need > Need::Cause
+                && !bases.contains(&it.record)
+                && it.rests_on.iter().any(|it| begins.contains(it));
             let has_no_room = it.fault.is_some_and(|it| without_room.contains(&it));
             !(is_end || has_no_room && is_needless(it))
         });

@@ -12,7 +12,7 @@ use super::exchanges::Exchange;
 use super::reruns::Reruns;
 use crate::judge::{Deduction, Level, Loss, LostWrite, Stop, ViolationKind};
 use crate::scenario::{Recipe, Reload};
-use crate::story::focus::sender;
+use crate::story::focus::{reload_behind, sender};
 use crate::words::{count, list, stock};
 use crate::world::Role;
 use crate::world::history::{History, RecordId};
@@ -25,7 +25,7 @@ fn note_at(history: &History, record: RecordId) -> Option<&Note> {
 
 impl Run<'_> {
     pub fn of_redis_stock(&self, chain: &mut Chain) -> Option<String> {
-        self.stop(chain).or_else(|| self.lost_write(chain))
+        self.stop(chain).or_else(|| self.lost_write(chain)).or_else(|| self.read_elsewhere(chain))
     }
 
     /// Says why items stay unsold.
@@ -133,12 +133,22 @@ impl Run<'_> {
                     [] => (String::new(), "that item"),
                     all => (format!(" It also had no order for {}.", list(all)), "these items"),
                 };
-                let (reloader, read, set) = (self.name(from), self.at(read), self.at(set));
+                let (reloader, read_at) = (self.name(from), self.at(read));
+                let miss = match first.record < read {
+                    true => format!(
+                        "{client} deducted an item at {at}. The store had no order for it at {read_at}, when \
+                         {reloader} read what was left."
+                    ),
+                    false => format!(
+                        "{client} deducted an item at {at}{}. The store had already told {reloader} what was \
+                         left, at {read_at}.",
+                        self.of_earlier_reload(&first).unwrap_or_default()
+                    ),
+                };
                 chain.is_whole = true;
                 return Some(format!(
-                    "{client} deducted an item at {at}. The store had no order for it at {read}, when {reloader} read \
-                     what was left.{others} So the reload at {set} set the stock to {stock}, and offered {items} \
-                     again.{late}"
+                    "{miss}{others} So the reload at {} set the stock to {stock}, and offered {items} again.{late}",
+                    self.at(set)
                 ));
             }
             Loss::NeverCopied => {
@@ -180,6 +190,43 @@ impl Run<'_> {
         };
         let copies = String::from_iter(copies.into_iter().flatten());
         Some(format!("{cause}{}.{copies}{lesson}", chain.because(links)))
+    }
+
+    /// A buyer that changes its master between its read and its write takes the old stock of the one to the other.
+    pub fn read_elsewhere(&self, chain: &mut Chain) -> Option<String> {
+        let LostWrite { first, second, .. } = self.focus.lost_write?;
+        let (served, _) = self.read_behind(second.record).filter(|it| first.record < it.0)?;
+        let Note::StockServed { stock, .. } = *note_at(self.history, served)? else { return None };
+        let source = self.history.record(served)?.node;
+        if source == first.server || source == second.server || stock <= first.left {
+            return None;
+        }
+        chain.is_open_among_servers = true;
+        let links = self.behind_failover([first.server, source], first.record, served);
+        let [one, old, other, source, target] =
+            [first.client, first.server, second.client, source, second.server]
+                .map(|it| self.name(it));
+        Some(format!(
+            "{source} lacked the stock that {one} wrote to {old} at {}{}. {other} read the stock on {source} at \
+             {}, and wrote the result to {target} at {}.",
+            self.at(first.record),
+            chain.because(links),
+            self.at(served),
+            self.at(second.record)
+        ))
+    }
+
+    /// Returns the end of a sentence about a deduction from a stock that a buyer had reloaded.
+    fn of_earlier_reload(&self, deduction: &Deduction) -> Option<String> {
+        let reload = reload_behind(self.history, deduction)?;
+        let Note::StockReloaded { from, stock } = *note_at(self.history, reload)? else {
+            return None;
+        };
+        Some(format!(
+            " from the stock of {stock} that {} had reloaded at {}",
+            self.name(from),
+            self.at(reload)
+        ))
     }
 
     /// Returns the further deductions since the reload before this one whose orders the store lacked at the `read`.

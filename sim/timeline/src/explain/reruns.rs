@@ -21,6 +21,11 @@ pub const ORDERS_TWICE: &str = "oversells nothing, but takes an order twice (sho
 /// A violation of the same clients within this time is the same failure, if the first holder loses its lock in the same way.
 const SAME_TIME: Duration = Duration::from_secs(1);
 
+fn is_same(one: &Violation, other: &Violation) -> bool {
+    (one.kind, &one.nodes) == (other.kind, &other.nodes)
+        && (one.kind.row().is_late || one.at.elapsed().abs_diff(other.at.elapsed()) <= SAME_TIME)
+}
+
 pub struct Reruns<'r> {
     pub scenario: &'r Scenario,
     pub outcome: &'r Outcome,
@@ -83,11 +88,12 @@ impl Reruns<'_> {
 
     /// Tries the seed without each of the faults that have struck, and returns those that the failure does not need.
     ///
-    /// Each removal stays if the failure does, because two faults can stand in for each other. So the faults off the
+    /// The failure includes the `marked` violations, which the same steps show. Each removal stays if the failure does, because two faults can stand in for each other. So the faults off the
     /// chain go first, the main ones last, and the certain ones stay. The error has the removals so far, and says why there are no more.
     pub fn needless(
         &mut self,
         violation: &Violation,
+        marked: &[&Violation],
         struck: &[FaultId],
         chain: &Chain,
     ) -> Result<Vec<FaultId>, (Vec<FaultId>, String)> {
@@ -97,11 +103,11 @@ impl Reruns<'_> {
         // These show at once, so the rest of the run is not needed.
         let shows_at_once =
             matches!(violation.kind, ViolationKind::TwoHolders | ViolationKind::Oversell);
-        let enough = if shows_at_once { violation.at.elapsed() + SAME_TIME } else { Duration::MAX };
-        let is_same = |it: &Violation| {
-            (it.kind, &it.nodes) == (violation.kind, &violation.nodes)
-                && (it.kind.row().is_late
-                    || it.at.elapsed().abs_diff(violation.at.elapsed()) <= SAME_TIME)
+        let all = || marked.iter().copied().chain([violation]);
+        let last = all().map(|it| it.at.elapsed()).max().unwrap_or_default();
+        let enough = if shows_at_once { last + SAME_TIME } else { Duration::MAX };
+        let has_all = |it: &Outcome| {
+            all().all(|one| it.verdict.violations.iter().any(|other| is_same(one, other)))
         };
         let links = |id: FaultId| chain.links.iter().filter(move |it| it.fault == id);
         let is_certain = |id: &FaultId| links(*id).any(|it| it.is_certain);
@@ -115,9 +121,7 @@ impl Reruns<'_> {
             }
             let kept = struck.iter().filter(|it| *it != fault && !needless.contains(*it));
             match self.run_with(kept, enough) {
-                Ok(it) if it.verdict.violations.iter().any(is_same) && ending(&it) == as_it_is => {
-                    needless.push(*fault)
-                }
+                Ok(it) if has_all(&it) && ending(&it) == as_it_is => needless.push(*fault),
                 Ok(_) => {}
                 Err(reason) => {
                     let (rest, all) = (open.len() - tried, struck.len());
@@ -131,22 +135,30 @@ impl Reruns<'_> {
         Ok(needless)
     }
 
-    /// Returns those of the `open` faults without which the `needed` ones cause the same kind of failure, by the same
+    /// Returns those of the `open` faults without which the `needed` ones cause the same kinds of violations, by the same
     /// mechanism. It then comes at another time, or to other clients.
     pub fn only_for_timing(
         &mut self,
         kind: ViolationKind,
+        marked: &[&Violation],
         needed: &[FaultId],
         open: &[FaultId],
     ) -> Vec<FaultId> {
         let scenario = self.scenario;
         let ending = |it: &Outcome| Mechanism::of(scenario, it, kind).map(|it| it.ending);
         let as_it_is = ending(self.outcome);
+        let has_all = |it: &Outcome| {
+            marked
+                .iter()
+                .map(|it| it.kind)
+                .chain([kind])
+                .all(|kind| it.verdict.first(kind).is_some())
+        };
         let mut timing = Vec::new();
         for fault in open {
             let kept = needed.iter().filter(|it| *it != fault && !timing.contains(*it));
             let without = self.run_with(kept, Duration::MAX);
-            if without.is_ok_and(|it| it.verdict.first(kind).is_some() && ending(&it) == as_it_is) {
+            if without.is_ok_and(|it| has_all(&it) && ending(&it) == as_it_is) {
                 timing.push(*fault);
             }
         }

@@ -96,6 +96,7 @@ impl Run<'_> {
             let own = own.map(|it| self.line(it, Some(step)) + &self.tries(it, step, calls));
             rows.extend(own.chain(self.of_servers(step)).map(|it| Row::below(record, it)));
         }
+        rows.extend(self.stale_reads());
         rows.extend(self.between_steps(&free));
         rows.extend(self.cycle(&cycle));
         rows.extend(self.of_stall());
@@ -174,9 +175,12 @@ impl Run<'_> {
         all.order_by_key(|it| it.first);
         let mut folds: Vec<Fold> = Vec::new();
         for next in all {
+            // The store has its own timeouts, and one line has room for only one.
+            let is_to_store = |it: &Fold| it.servers.iter().any(|it| self.roles.store == Some(*it));
             let is_same = |it: &&mut Fold| {
-                (it.step, it.node, it.period, &it.shape)
-                    == (next.step, next.node, next.period, &next.shape)
+                is_to_store(it) == is_to_store(&next)
+                    && (it.step, it.node, it.period, &it.shape)
+                        == (next.step, next.node, next.period, &next.shape)
             };
             let Some(fold) = folds.iter_mut().find(is_same) else {
                 folds.push(next);

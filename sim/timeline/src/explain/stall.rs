@@ -5,10 +5,12 @@ use fencepost_core::machine::NodeId;
 use fencepost_core::note::Note;
 
 use super::Run;
+use super::blame::Link;
+use super::chain::Chain;
 use super::rows::Row;
 use crate::judge::{Hold, HoldEnd, Violation, ViolationKind};
 use crate::story::steps::{Need, Step, Tone};
-use crate::words::{count, spaced};
+use crate::words::{count, list, spaced};
 use crate::world::history::{Event, RecordId};
 
 /// A longer list of keys, or of the events on servers, is cut.
@@ -124,6 +126,31 @@ impl Run<'_> {
         }
         rows.truncate(MOST_ITEMS);
         rows
+    }
+
+    /// A server that loses power closes no connection, so a client without a timeout waits for its reply for ever.
+    pub fn why_unanswered(&self, chain: &mut Chain) -> Option<String> {
+        let stuck = self.focus.violation.filter(|_| self.facts.kept.is_empty())?;
+        let outage = |client: &NodeId| {
+            let last = self.exchanges.all.iter().rfind(|it| it.client == *client)?;
+            let arrived = last.arrived.filter(|_| last.reply.is_none() && last.closed.is_none())?;
+            let (id, death) =
+                self.history.deaths().find(|it| it.1.node == last.server && arrived < it.0)?;
+            self.fault_behind(id)
+                .filter(|_| death.event == Event::PowerLost && death.at <= self.until)
+        };
+        let waiters = stuck.nodes.iter().take(MOST_ITEMS);
+        let (names, faults): (Vec<_>, Vec<_>) =
+            waiters.filter_map(|it| Some((self.name(*it).to_owned(), outage(it)?))).unzip();
+        let link = |it| {
+            let clause = format!("{} left the connection half-open", self.noun(it));
+            Link::new(it, clause, false)
+        };
+        let waits = if names.len() == 1 { "waits" } else { "wait" };
+        (!names.is_empty()).then(|| {
+            let because = chain.because(faults.into_iter().map(link).collect());
+            format!("{} still {waits} for the reply to a request that the server has forgotten{because}.", list(&names))
+        })
     }
 
     /// If no server has the lock, a waiter that does not ask for it is stuck in its own library.

@@ -7,6 +7,14 @@ use crate::scenario::Outcome;
 use crate::story::steps::{Need, Spot, Step, Tone};
 use crate::words::capitalised;
 
+/// Returns the step of a violation. A write has a second one if its copy gets lost.
+pub fn step_of<'s>(
+    violation: &Violation,
+    steps: impl Iterator<Item = &'s Step>,
+) -> Option<&'s Step> {
+    steps.filter(|it| it.record == violation.record).max_by_key(|it| it.tone != Tone::Fault)
+}
+
 impl Explanation {
     /// `result` is the violation that the story leads to. `in_words` returns the sentence about another one.
     pub(super) fn mark_violations(
@@ -19,9 +27,7 @@ impl Explanation {
             let of_kind =
                 Vec::from_iter(outcome.verdict.violations.iter().filter(|it| it.kind == kind));
             let steps = || self.told.iter().map(|it| &it.step);
-            let told = of_kind
-                .iter()
-                .filter_map(|it| Some((*it, steps().rfind(|step| step.record == it.record)?)));
+            let told = of_kind.iter().filter_map(|it| Some((*it, step_of(it, steps())?)));
             let told = told.min_by_key(|it| it.1.tone != Tone::Bad);
             let has_result = result.is_some_and(|it| it.kind == kind)
                 && steps().any(|it| (it.tone, it.need) == (Tone::Bad, Need::Result));
@@ -53,8 +59,10 @@ impl Explanation {
 
     fn turn_bad(&mut self, step: &Step, more: &str) {
         self.add_to_row(step, more);
-        if let Some(Told { step, .. }) =
-            self.told.iter_mut().rfind(|it| it.step.record == step.record)
+        if let Some(Told { step, .. }) = self
+            .told
+            .iter_mut()
+            .rfind(|it| it.step.record == step.record && it.step.text == step.text)
         {
             step.tone = Tone::Bad;
             step.text += more;

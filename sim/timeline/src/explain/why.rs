@@ -13,10 +13,12 @@ use super::blame::{Link, Span};
 use super::chain::Chain;
 use super::facts::{Kept, Loss};
 use super::{Run, is_late, rounded};
-use crate::judge::{Hold, HoldEnd, ViolationKind};
+use crate::judge::{Hold, HoldEnd, Violation, ViolationKind};
 use crate::owners::End;
 use crate::scenario::{Fencing, Recipe};
-use crate::story::focus::{Turn, is_recorded_twice, is_second_piece, release_of, sender};
+use crate::story::focus::{
+    Turn, is_recorded_twice, is_second_piece, is_taken_over, release_of, sender,
+};
 use crate::words::{capitalised, spaced};
 use crate::world::history::RecordId;
 
@@ -31,7 +33,10 @@ impl<'r> Run<'r> {
     /// Returns the sentence about the lock.
     pub fn cause(&self, chain: &mut Chain) -> Option<String> {
         if self.stall.is_some() {
-            return self.kept().map(|it| self.why_kept(it, chain));
+            return self
+                .kept()
+                .map(|it| self.why_kept(it, chain))
+                .or_else(|| self.why_unanswered(chain));
         }
         if let Some(cause) = self.of_redis_stock(chain) {
             return Some(
@@ -78,6 +83,10 @@ impl<'r> Run<'r> {
         let all = self.outcome.verdict.violations.iter();
         let all = all.filter(|it| it.kind == ViolationKind::TwoHolders && it.at <= self.until);
         let both = all.min_by_key(|it| self.steps.iter().all(|step| step.record != it.record))?;
+        self.overlap_at(both, chain)
+    }
+
+    pub fn overlap_at(&self, both: &Violation, chain: &mut Chain) -> Option<String> {
         let second = self.holds.iter().find(|it| it.begin == both.record)?;
         let is_first = |it: &&Hold| it.holder() != second.holder() && it.stands_at(second.begin);
         let first = self.holds.iter().find(is_first)?;
@@ -89,6 +98,10 @@ impl<'r> Run<'r> {
     /// A release can remove a key whose client has not begun to use it, so that no two holds meet.
     pub fn foreign_release(&self, chain: &mut Chain) -> Option<String> {
         let release = self.focus.violation.filter(|it| it.kind == ViolationKind::ForeignRelease)?;
+        self.behind_foreign_release(release, chain)
+    }
+
+    pub fn behind_foreign_release(&self, release: &Violation, chain: &mut Chain) -> Option<String> {
         let loss = self.facts.losses.iter().find(|it| it.record == release.record)?;
         let (how, why) = (self.how_lost(loss, false)?, self.why_lost(loss, chain));
         Some(format!("{how}{why}.{}", self.on_old_master(loss, chain).unwrap_or_default()))
@@ -108,12 +121,16 @@ impl<'r> Run<'r> {
             .filter(|_| self.focus.lost_write.is_none_or(|it| it.loss.is_none()))
             .filter(|_| self.focus.stop.is_none())?;
         let is_said = has_cause
-            && matches!(
+            && (matches!(
                 violation.kind,
                 ViolationKind::TwoHolders | ViolationKind::StuckLock | ViolationKind::StaleWrite
-            );
+            ) || self.read_elsewhere(&mut Chain::default()).is_some());
         let lost_update = (violation.kind == ViolationKind::Oversell)
-            .then(|| self.lost_update(chain).or_else(|| self.second_piece(chain)))
+            .then(|| {
+                self.lost_update(chain)
+                    .or_else(|| self.second_piece(chain))
+                    .or_else(|| self.lost_order(chain))
+            })
             .flatten();
         lost_update.or_else(|| (!is_said).then(|| self.at_its_time(violation)))
     }
@@ -146,7 +163,7 @@ impl<'r> Run<'r> {
 
     /// Returns when the read behind a write was served, and when its client saw it. A read that the client has given
     /// up can be served later.
-    fn read_behind(&self, write: RecordId) -> Option<(RecordId, RecordId)> {
+    pub fn read_behind(&self, write: RecordId) -> Option<(RecordId, RecordId)> {
         let (client, sent) = sender(self.history, write)?;
         let earlier = || self.history.notes().take_while(|it| it.0 < sent);
         let seen =
@@ -218,14 +235,14 @@ impl<'r> Run<'r> {
         let is_release = |it: &Loss| {
             let released = || release_of(self.holds, (it.owner, &it.lock), it.granted);
             it.remover == Some(first.node)
+                && !is_taken_over(self.holds, (it.owner, &it.lock), it.renewed, it.record)
                 && (!(first.granted..=first.end).contains(&it.record)
                     || released().is_some_and(|at| at < it.record))
         };
         let lost = self.facts.losses.iter().filter(|it| {
             it.owner == first.node && it.record < second.begin.max(first.begin) && !is_release(it)
         });
-        // Once a majority of independent servers has lost the key, the others no longer matter.
-        let deciding = if self.is_majority { self.roles.servers.len() / 2 + 1 } else { usize::MAX };
+        let deciding = self.deciding_losses();
         // A reentrant lock can go on with the key of an earlier turn, and a leader with its old znode.
         let is_reused = |it: &&Loss| {
             it.granted < asked
@@ -234,6 +251,11 @@ impl<'r> Run<'r> {
         };
         let own = lost.clone().filter(|it| (asked..first.end).contains(&it.granted));
         own.take(deciding).last().or_else(|| lost.filter(is_reused).take(deciding).last())
+    }
+
+    /// Once a majority of independent servers has lost the key, the others no longer matter.
+    pub const fn deciding_losses(&self) -> usize {
+        if self.is_majority { self.roles.servers.len() / 2 + 1 } else { usize::MAX }
     }
 
     /// The first holder has kept the lock until its release, but its write comes later.
@@ -251,7 +273,8 @@ impl<'r> Run<'r> {
                 let (sent, because) = (self.at(sent), chain.because(late));
                 if first.ended_by == HoldEnd::Lost {
                     chain.is_open_among_servers = true;
-                    return format!("{name} gave the lock up as lost at {released}, before {keeper} had its write of {sent}{because}.");
+                    let parted = chain.also(self.behind_silence(first.node, Span(released, released)));
+                    return format!("{name} gave the lock up as lost at {released}, before {keeper} had its write of {sent}{because}.{parted}");
                 }
                 return format!("{name} called its release at {released}, before {keeper} had its write of {sent}{because}.");
             }
@@ -266,7 +289,10 @@ impl<'r> Run<'r> {
         })
     }
 
-    fn lost_lock(&self, first: &Hold, second: &Hold, chain: &mut Chain) -> Option<String> {
+    pub fn lost_lock(&self, first: &Hold, second: &Hold, chain: &mut Chain) -> Option<String> {
+        if let Some(cause) = [first, second].iter().find_map(|it| self.stale_grant(it, chain)) {
+            return Some(cause);
+        }
         let (name, noun) = (self.name(first.node), self.facts.noun);
         let ending = ending(self.history, first, second, self.scenario.lock.lease());
         let [old, new] =
@@ -382,6 +408,9 @@ impl<'r> Run<'r> {
             Ordering::Less => {
                 Some(format!("the later holder got the lower token: {later} after {earlier}"))
             }
+            Ordering::Equal if first.holder() == second.holder() => {
+                Some(format!("{} got token {later} twice", first.holder_name(self.history)))
+            }
             Ordering::Equal => Some(format!("both holders got token {later}")),
             Ordering::Greater => None,
         }
@@ -403,12 +432,9 @@ impl<'r> Run<'r> {
                     .all(|it| it.node != turn.client || !(it.begin..it.end).contains(&at))
             })
         };
-        let turn = self
-            .focus
-            .turns
-            .iter()
-            .find(has_none)
-            .filter(|_| !self.holds.is_empty() && self.focus.violation.is_some())?;
+        let turn = self.focus.turns.iter().find(has_none).filter(|_| {
+            !self.holds.is_empty() && (self.focus.violation.is_some() || !self.marked.is_empty())
+        })?;
         Some(format!(
             "{} worked without the lock at {}.",
             self.name(turn.client),

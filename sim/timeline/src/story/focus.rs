@@ -8,7 +8,7 @@ use fencepost_core::note::{Name, Note};
 use fencepost_core::shop::RedisStock;
 
 use crate::describe::LATE;
-use crate::judge::{Hold, HoldEnd, Level, LostWrite, Stop, Violation, ViolationKind};
+use crate::judge::{Deduction, Hold, HoldEnd, Level, LostWrite, Stop, Violation, ViolationKind};
 use crate::scenario::Outcome;
 use crate::world::SimTime;
 use crate::world::history::{Event, History, RecordId};
@@ -117,6 +117,13 @@ pub fn counted_by_store(history: &History) -> Option<RecordId> {
     orders.map(|it| it.0).take(MOST_LOOKS).find(|it| LostWrite::behind(history, *it).is_some())
 }
 
+/// Returns the last reload on the server of a deduction before it.
+pub fn reload_behind(history: &History, deduction: &Deduction) -> Option<RecordId> {
+    let earlier = history.notes().take_while(|it| it.0 < deduction.record);
+    let own = earlier.filter(|it| it.1.node == deduction.server);
+    own.filter(|it| matches!(it.2, Note::StockReloaded { .. })).last().map(|it| it.0)
+}
+
 /// Returns when a client gets a stuck lock after all.
 pub fn recovery(history: &History, stuck: &Violation) -> Option<SimTime> {
     if stuck.kind != ViolationKind::StuckLock {
@@ -159,6 +166,20 @@ pub fn release_of(
     let own = holds.iter().filter(|it| it.node == client && it.lock == *lock && !it.reentered);
     let hold = own.filter(|it| granted < it.begin).min_by_key(|it| it.begin)?;
     (hold.ended_by == HoldEnd::Released).then_some(hold.end)
+}
+
+/// Whether a client holds the lock at a record through a request that has only renewed the key of its earlier hold.
+pub fn is_taken_over(
+    holds: &[Hold],
+    (client, lock): (NodeId, &Name),
+    renewed: RecordId,
+    at: RecordId,
+) -> bool {
+    let begun = &holds[..holds.partition_point(|it| it.begin < at)];
+    let mut own =
+        begun.iter().rev().filter(|it| it.node == client && it.lock == *lock && !it.reentered);
+    own.next().is_some_and(|it| renewed < it.begin && it.stands_at(at))
+        && own.next().is_some_and(|it| it.end < renewed)
 }
 
 /// Returns the client behind a note of the store about an order, and when that client has sent it.

@@ -11,6 +11,7 @@ use fencepost_faults::{Action, Groups};
 
 use super::copies::{Copies, Entry};
 use super::sentinels::Sentinels;
+use super::succession::Succession;
 use super::tokens::Tokens;
 use crate::describe::{State, View as _};
 use crate::judge::ViolationKind;
@@ -94,6 +95,7 @@ pub struct Machines<'o> {
     pub state: State<'o>,
     pub fencing: Fencing,
     pub ranks: VecMap<NodeId, Rank>,
+    pub succession: Succession,
     /// The master that each server has followed last.
     pub followed: VecMap<NodeId, NodeId>,
     pub clocks: VecMap<NodeId, Clock>,
@@ -131,11 +133,13 @@ impl<'o> Machines<'o> {
                     matches!(it.2, Note::Fenced { .. })
                         && !crate::describe::compares_key(history, it.1)
                 });
+        let ranks = ranks(history, roles);
         Self {
             outcome,
             state: State::new(&outcome.run, roles),
             fencing,
-            ranks: ranks(history, roles),
+            succession: Succession::new(history, &ranks),
+            ranks,
             followed: VecMap::new(),
             clocks: VecMap::new(),
             granted: VecMap::new(),
@@ -185,6 +189,7 @@ impl<'o> Machines<'o> {
             }
             Event::Noted(note) => {
                 let note = self.state.history().note(note);
+                self.succession.enter(id, node, note, &self.ranks);
                 self.enter(node, note);
                 self.enter_thread(node, note);
                 self.enter_server(id, record, note);
@@ -198,16 +203,6 @@ impl<'o> Machines<'o> {
             self.followed.insert(node, *master);
             if self.followed.get(master) == Some(&node) {
                 self.followed.remove(master);
-            }
-        }
-        // A replica can be promoted before its first copy, and so without a note about its master.
-        if matches!(note, Note::Promoted) && self.followed.get(&node).is_none() {
-            let is_other_master =
-                |it: &&NodeId| **it != node && self.rank(**it) == Some(Rank::Master);
-            if let [old] =
-                Vec::from_iter(self.state.roles.servers.iter().filter(is_other_master))[..]
-            {
-                self.followed.insert(node, *old);
             }
         }
         if let Some((client, token)) = self.state.history().claim_in(note) {
@@ -321,8 +316,7 @@ impl<'o> Machines<'o> {
 
     /// Whether a master has a successor, and does not know it.
     pub fn is_replaced(&self, node: NodeId) -> bool {
-        let is_master = |it| self.rank(it) == Some(Rank::Master);
-        is_master(node) && self.followed.iter().any(|(heir, old)| *old == node && is_master(*heir))
+        self.succession.is_replaced(node, &self.ranks)
     }
 
     pub fn token(&self, token: Option<u64>) -> Option<String> {

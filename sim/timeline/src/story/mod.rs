@@ -6,7 +6,7 @@
 //! focus      the event that the steps lead to, and its clients     machines   the state of all nodes
 //! events     a step for each event that can explain it             copies     the queue on each ZooKeeper server
 //! steps      chooses the steps                                     sentinels  the opinion of each Sentinel
-//! tokens     short names for long tokens
+//! tokens     short names for long tokens                           succession which master has replaced which
 //! ```
 
 mod about;
@@ -16,6 +16,7 @@ pub mod focus;
 pub mod machines;
 mod sentinels;
 pub mod steps;
+pub mod succession;
 pub mod tokens;
 
 use fencepost_core::note::Note;

@@ -26,7 +26,7 @@ fn token(scenario: &Scenario) -> String {
 fn needless_in(reruns: &mut Reruns<'_>) -> Option<(Vec<u32>, String)> {
     let violation = reruns.outcome.verdict.first(ViolationKind::TwoHolders).unwrap();
     let all = Vec::from_iter((0..reruns.outcome.plan.len() as u32).map(FaultId));
-    let (needless, text) = match reruns.needless(violation, &all, &Chain::default()) {
+    let (needless, text) = match reruns.needless(violation, &[], &all, &Chain::default()) {
         Ok(needless) => reruns.faults(&all, &needless, &[]).map(|text| (needless, text))?,
         Err(unfinished) => unfinished,
     };

@@ -95,6 +95,12 @@ impl Teller<'_, '_> {
                 let (keeper, spot) = self.keeper(server);
                 let mut text = match spot {
                     Spot::Store => format!("{name} reads the stock: {stock} left"),
+                    Spot::Node(_)
+                        if *stock == 0
+                            && self.machines.stocks.get(&server).is_none_or(Option::is_none) =>
+                    {
+                        format!("{name} finds no stock on {keeper}")
+                    }
                     Spot::Node(_) => format!("{name} reads a stock of {stock} on {keeper}"),
                 };
                 let mut label = format!("{stock} left");
@@ -252,8 +258,17 @@ impl Teller<'_, '_> {
         let earlier = self.machines.state.history().notes().take_while(|it| it.0 < self.id);
         let grants =
             earlier.filter(|it| it.1.node == client && matches!(it.2, Note::Acquired { .. }));
+        // A stale write names the later grant, which then cannot stand below it.
+        let is_named = |grant: SimTime| {
+            let mut all = self.machines.outcome.verdict.violations.iter();
+            all.any(|it| {
+                it.kind == ViolationKind::StaleWrite && it.record < self.id && grant <= it.at
+            })
+        };
         let is_apart = |at: &SimTime| {
-            *at + LATE < self.record.at || !self.is_back(client) && !self.is_next_holder(client)
+            *at + LATE < self.record.at
+                || is_named(*at)
+                || !self.is_back(client) && !self.is_next_holder(client)
         };
         let grant = match grants.last().map(|it| it.1.at).filter(is_apart) {
             Some(at) => format!("{} got the lock at {at}", self.name(client)),

@@ -10,6 +10,7 @@ mod stock;
 mod unheard;
 
 use std::cell::OnceCell;
+use std::collections::BTreeSet;
 
 use fencepost_core::lean::VecMap;
 use fencepost_core::machine::NodeId;
@@ -58,6 +59,10 @@ struct Teller<'t, 'o> {
     sessions: VecMap<NodeId, SessionId>,
     /// All holds of the run. Few stories need them.
     holds: OnceCell<Vec<Hold>>,
+    /// The servers that have the lock or the stock at some time of the run.
+    keepers: OnceCell<BTreeSet<NodeId>>,
+    /// The last reload before each of two deductions of one item.
+    reloads: OnceCell<[Option<RecordId>; 2]>,
 }
 
 pub fn all<'o>(outcome: &'o Outcome, focus: &Focus<'o>, machines: Machines<'o>) -> Vec<Step> {
@@ -83,6 +88,8 @@ pub fn all<'o>(outcome: &'o Outcome, focus: &Focus<'o>, machines: Machines<'o>) 
         heard: VecMap::new(),
         sessions: VecMap::new(),
         holds: OnceCell::new(),
+        keepers: OnceCell::new(),
+        reloads: OnceCell::new(),
     };
     for (id, record) in (0..=focus.end.0).map(RecordId).zip(records) {
         (teller.id, teller.record) = (id, record);
@@ -111,7 +118,7 @@ impl<'o> Teller<'_, 'o> {
                 self.is_shared =
                     state.shares_next(record.node) || state.gets_permit_next(record.node);
                 if let Note::ReplicaOf { master } = note
-                    && self.machines.is_replaced(record.node)
+                    && self.machines.rank(record.node) == Some(Rank::Master)
                 {
                     self.demotion(*master);
                 }
@@ -128,12 +135,14 @@ impl<'o> Teller<'_, 'o> {
                         Some((note.kind(), RecordId(record.node.0.into())));
                 }
             }
-            // The turns can rest on an earlier promotion.
+            // The turns can rest on an earlier promotion or reload.
             Event::Noted(note) => {
+                let note = self.machines.state.history().note(note);
                 self.machines.apply(id, record);
-                if Rank::after(self.machines.state.history().note(note)) == Some(Rank::Master) {
+                if Rank::after(note) == Some(Rank::Master) {
                     self.promotion(None, false);
                 }
+                self.of_reload(note);
             }
             _ => {
                 if matches!(record.event, Event::FaultBegan(_)) {
@@ -207,12 +216,11 @@ impl<'o> Teller<'_, 'o> {
         let kept = Vec::from_iter(kept);
         let oldest = kept.iter().min_by_key(|it| it.2.granted).map(|it| it.1);
         let (server, owner, grant) = kept.into_iter().find(|it| Some(it.1) == oldest)?;
-        if self
-            .focus
-            .violation
-            .is_some_and(|it| it.kind == ViolationKind::StuckLock && grant.granted < it.record)
-        {
-            self.kept_grant(owner, &grant);
+        match self.focus.violation.filter(|it| it.kind == ViolationKind::StuckLock) {
+            Some(stuck) if grant.granted < stuck.record => self.kept_grant(owner, &grant),
+            // The clients take the key and give it back, so the end of this lease would change nothing.
+            Some(_) if grant.said == grant.granted && grant.until_ms.is_some() => return None,
+            _ => {}
         }
         let text = format!(
             "{server} keeps the lock for {}, which does not use it, and ",

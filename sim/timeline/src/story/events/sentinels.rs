@@ -8,7 +8,7 @@ use super::{Fate, Need, Spot, Teller, arrows_to};
 
 impl Teller<'_, '_> {
     pub(super) fn of_sentinel(&mut self, note: &Note) {
-        let Note::Sentinel { event, .. } = note else { return };
+        let Note::Sentinel { event, detail } = note else { return };
         let (sentinel, machines, first) = (self.record.node, &self.machines, self.first);
         let all = machines.state.roles.watchers.len();
         let (members, text, arrows) = match *event {
@@ -21,7 +21,11 @@ impl Teller<'_, '_> {
                     return;
                 };
                 let agreeing = machines.sentinels.with(|it| it.is_master_down);
-                let (name, some) = (self.name(*master), agreeing.len());
+                // A Sentinel also counts the answers that it has got about the master before this one.
+                let counted = detail
+                    .split_once("#quorum ")
+                    .and_then(|it| it.1.split('/').next()?.parse().ok());
+                let (name, some) = (self.name(*master), agreeing.len().max(counted.unwrap_or(0)));
                 let text = format!(
                     "the Sentinels ping {name} in vain, and {some} of {all} agree that it is down"
                 );

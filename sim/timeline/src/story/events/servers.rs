@@ -4,7 +4,7 @@ use crate::owners::{Asker, End, Lost};
 use fencepost_core::machine::NodeId;
 use fencepost_core::note::Note;
 
-use super::super::focus::release_of;
+use super::super::focus::{is_taken_over, release_of};
 use super::super::machines::Rank;
 use super::{Fate, Need, Spot, Teller, Tone, arrow, arrows_to};
 use crate::describe::View as _;
@@ -136,6 +136,9 @@ impl Teller<'_, '_> {
 
     pub(super) fn promotion(&mut self, holder: Option<NodeId>, has_lock: bool) {
         let server = self.record.node;
+        if self.is_of_other_shard(server) {
+            return;
+        }
         let master = self.holder.as_ref().and_then(|it| it.1.first().copied());
         let is_lost = holder.is_some() && self.uncopied.contains(&server);
         self.promoted = is_lost.then_some(server);
@@ -180,13 +183,37 @@ impl Teller<'_, '_> {
 
     /// An old master learns of the new one. Its clients move there.
     pub(super) fn demotion(&mut self, master: NodeId) {
-        let [old, new] = [self.record.node, master].map(|it| self.name(it));
+        let server = self.record.node;
+        let age = match self.machines.succession.is_undone(server) {
+            _ if self.is_of_other_shard(master) => return,
+            _ if self.machines.is_replaced(server) => "old master",
+            true => "promotion is undone:",
+            false => return,
+        };
+        let [old, new] = [server, master].map(|it| self.name(it));
         let promotions = self.promotions.clone();
         let what = if self.machines.state.roles.locks.is_empty() { "writes" } else { "grants" };
-        let text = format!(
-            "the old master {old} becomes a replica of {new}, so its own {what} count no more"
-        );
+        let text =
+            format!("the {age} {old} becomes a replica of {new}, so its own {what} count no more");
         self.add(Need::Cause, &text).rests_on = promotions;
+    }
+
+    /// Whether a server of a cluster has nothing to do with the lock and the stock.
+    fn is_of_other_shard(&self, server: NodeId) -> bool {
+        let (state, succession) = (&self.machines.state, &self.machines.succession);
+        if !succession.has_shards() {
+            return false;
+        }
+        let keepers = self.keepers.get_or_init(|| {
+            let keeps = |it: &Note| match it {
+                Note::KeySet { key, .. } | Note::MemberSet { key, .. } => {
+                    state.roles.locks.contains(key)
+                }
+                _ => matches!(it, Note::StockHeld { stock: Some(_), .. }),
+            };
+            state.history().notes().filter(|it| keeps(it.2)).map(|it| it.1.node).collect()
+        });
+        !keepers.is_empty() && keepers.iter().all(|it| !succession.share_data(*it, server))
     }
 
     /// A fault may kill a server. The client of its grant may not have the answer yet.
@@ -250,7 +277,8 @@ impl Teller<'_, '_> {
         let lock = state.owners.locks.name(lost.lock);
         let all = || self.holds.get_or_init(|| holds(state.history()));
         self.believes(client)
-            && release_of(all(), (client, lock), lost.grant.granted).is_none_or(|it| self.id < it)
+            && (release_of(all(), (client, lock), lost.grant.granted).is_none_or(|it| self.id < it)
+                || is_taken_over(all(), (client, lock), lost.grant.said, self.id))
     }
 
     fn loss(&mut self, lost: &Lost<'_>) {

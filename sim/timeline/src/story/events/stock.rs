@@ -5,6 +5,7 @@ use fencepost_core::note::Note;
 use super::{Fate, Need, Spot, Teller, Tone, arrow};
 use crate::describe::View as _;
 use crate::judge::{Loss, LostWrite, Stop};
+use crate::story::focus::reload_behind;
 use crate::words;
 
 const RELOAD: &str = "stock-reloaded";
@@ -68,18 +69,25 @@ impl Teller<'_, '_> {
         self.faults.iter().map(|it| it.1).chain(self.promotions.iter().copied()).collect()
     }
 
-    /// Tells the reload that offers a sold item, or else the first one.
-    fn of_reload(&mut self, note: &Note) {
+    /// Tells the reload that offers a sold item and those that its two deductions take from, or else the first one.
+    pub(super) fn of_reload(&mut self, note: &Note) {
         let Note::StockReloaded { from, stock } = *note else { return };
         let overtaken = self.focus.lost_write.and_then(|it| match it.loss? {
             Loss::Reloaded { set, .. } => Some((set, it.first.client)),
             _ => None,
         });
+        let is_source = |lost: LostWrite| {
+            let history = self.machines.state.history();
+            let last = || [lost.first, lost.second].map(|it| reload_behind(history, &it));
+            self.reloads.get_or_init(last).contains(&Some(self.id))
+        };
         let remark = match overtaken {
             Some((set, client)) if set == self.id => {
-                format!(". The store did not have the order of {} yet", self.name(client))
+                let buyer = self.name(client);
+                format!(". It has read that number before the store had the order of {buyer}")
             }
-            None if !self.has_told(RELOAD) => String::new(),
+            _ if self.focus.lost_write.is_some_and(is_source) => String::new(),
+            None if self.first <= self.id && !self.has_told(RELOAD) => String::new(),
             _ => return,
         };
         let (id, server) = (self.id, self.record.node);

@@ -1,0 +1,448 @@
+//! Each `✖` of a story has its own cause, and a fault is blamed only for what it has done.
+
+use fencepost::prelude::*;
+use fencepost_stories::of_corpus;
+
+use crate::why::{sale, says};
+
+/// Takes the keys of the backend, the lock, the shop and the random faults.
+fn drawn(seed: u64, [backend, lock, shop, faults]: [&str; 4]) -> Scenario {
+    let file = format!(
+        "seed = {seed}\nduration = '45s'\nbackend = {{ {backend} }}\nlock = {{ {lock} }}\n\
+         shop = {{ {shop} }}\nrandom_faults = {{ {faults} }}"
+    );
+    Scenario::from_toml("drawn", &file).expect("a scenario")
+}
+
+#[test]
+fn a_stale_read_is_named_only_where_a_server_answers_from_its_own_copy() {
+    says(
+        &of_corpus("zookeeper-stale-grant"),
+        &["from a stale read: zk-2 answers reads from its own copy"],
+    );
+    says(&of_corpus("etcd-expired-waiter"), &["!stale read", "!read is stale"]);
+}
+
+#[test]
+fn a_fault_behind_another_violation_of_the_story_is_no_bystander() {
+    says(
+        &drawn(
+            202_506,
+            [
+                "kind = 'redis-cluster', node_timeout = '2s'",
+                "recipe = 'set-nx-plain-del', ttl = '3s'",
+                "stock = 20, buyers = 2, work = '100ms..1s', fencing = 'reads-and-writes'",
+                "max = 6, focused = false, pairs = true, kinds = ['failover', 'partition', 'power-loss', 'pause']",
+            ],
+        ),
+        &[
+            "↯ The process of buyer-1 pauses for 15 s.",
+            "because buyer-1 paused for 15 s at 12.873s.",
+            "!not needed",
+        ],
+    );
+}
+
+#[test]
+fn each_promotion_has_its_own_fault() {
+    says(
+        &drawn(
+            2_003_901,
+            [
+                "kind = 'redis-sentinel', down_after = '2s', persistence = 'aof-everysec', min_replicas_to_write = 1",
+                "recipe = 'conditional-update', stock_in = 'redis'",
+                "stock = 20, buyers = 2, hold = '200ms..900ms', reload = 'when-missing'",
+                "max = 6, focused = false, pairs = false, kinds = ['failover', 'partition', 'power-loss', 'pause']",
+            ],
+        ),
+        &[
+            "at 10.014s led to the promotion of redis-3, and a planned failover at 20.778s led to the promotion of redis-2.",
+        ],
+    );
+    says(
+        &drawn(
+            201_905,
+            [
+                "kind = 'redis-sentinel', down_after = '2s', replicas = 1",
+                "recipe = 'set-nx-renewed', ttl = '4s'",
+                "stock = 20, buyers = 3, hold = '1s..2s', fencing = 'writes'",
+                "max = 6, focused = false, pairs = false, kinds = ['failover', 'partition', 'power-loss', 'pause']",
+            ],
+        ),
+        &[
+            "because a planned failover at 16.451s led to the promotion of redis-1.",
+            "at 0.690s, which led to the promotion of redis-2.",
+        ],
+    );
+}
+
+#[test]
+fn a_short_partition_before_a_crash_has_not_led_to_the_promotion() {
+    says(
+        &drawn(
+            1_006_203,
+            [
+                "kind = 'redis-sentinel', down_after = '2s', persistence = 'aof-everysec', min_replicas_to_write = 1",
+                "recipe = 'set-nx-renewed', ttl = '4s', stock_in = 'redis-and-store'",
+                "stock = 20, buyers = 2, hold = '1s..2s', fencing = 'reads-and-writes', reload = 'when-missing'",
+                "max = 4, focused = true, pairs = true",
+            ],
+        ),
+        &[
+            "because a crash of redis-1 led to the promotion of redis-3,",
+            "a partition of 500 ms held up the replication",
+        ],
+    );
+}
+
+#[test]
+fn a_promotion_stays_a_step_beside_a_needless_fault_of_a_sentinel() {
+    says(
+        &drawn(
+            202_900,
+            [
+                "kind = 'redis-sentinel', down_after = '2s', persistence = 'aof-everysec', min_replicas_to_write = 1",
+                "recipe = 'conditional-update', wait_replicas = 1, stock_in = 'redis'",
+                "stock = 200, buyers = 3, work = '100ms..1s', fencing = 'writes'",
+                "max = 6, focused = false, pairs = false, kinds = ['failover', 'partition', 'power-loss', 'pause']",
+            ],
+        ),
+        &["sentinel-1 pauses for 60 s. (not needed)", "redis-3 is promoted to master"],
+    );
+}
+
+#[test]
+fn a_promotion_in_another_shard_is_no_step() {
+    says(
+        &drawn(
+            201_806,
+            [
+                "kind = 'redis-cluster', node_timeout = '2s'",
+                "recipe = 'redis-py', ttl = '3s', stock_in = 'redis'",
+                "stock = 60, buyers = 2, work = '50ms..300ms', reload = 'when-sold-out'",
+                "max = 6, focused = true, pairs = true, kinds = ['failover', 'partition', 'power-loss', 'pause']",
+            ],
+        ),
+        &["!is promoted", "!old master"],
+    );
+}
+
+#[test]
+fn a_partition_keeps_an_old_master_from_learning_of_its_successor() {
+    says(
+        &drawn(
+            4_011_100,
+            [
+                "kind = 'redis-sentinel', down_after = '2s', replicas = 1",
+                "recipe = 'set-nx-renewed', ttl = '4s'",
+                "stock = 200, buyers = 3, hold = '1s..2s', retries = 1, store_timeout = '2s'",
+                "max = 6, focused = true, pairs = false",
+            ],
+        ),
+        &["of 6 s, which kept the Sentinels from the old master redis-1."],
+    );
+}
+
+#[test]
+fn a_sold_out_key_has_the_reload_that_filled_it_again() {
+    says(
+        &drawn(
+            202_002,
+            [
+                "kind = 'redis-cluster', node_timeout = '2s'",
+                "recipe = 'conditional-update', stock_in = 'redis'",
+                "stock = 200, buyers = 4, work = '100ms..1s', fencing = 'reads-and-writes', reload = 'when-sold-out'",
+                "max = 6, focused = false, pairs = true, kinds = ['failover', 'partition', 'power-loss', 'pause']",
+            ],
+        ),
+        &[
+            "41.834s buyer-4 reloads a stock of 1",
+            "at 41.835s from the stock of 1 that buyer-4 had reloaded at 41.834s.",
+            "!no order for it",
+        ],
+    );
+}
+
+#[test]
+fn a_buyer_can_read_on_one_master_and_write_to_the_other() {
+    says(
+        &drawn(
+            101_207,
+            [
+                "kind = 'redis-sentinel', down_after = '3s', failover_timeout = '5s'",
+                "recipe = 'redisson', watchdog_timeout = '4s', stock_in = 'redis'",
+                "stock = 20, buyers = 2, work = '100ms..1s', reload = 'when-sold-out'",
+                "max = 6, focused = false, pairs = true",
+            ],
+        ),
+        &[
+            "read the stock on redis-3 at 15.752s, and wrote the result to redis-1",
+            "!To fail in this way",
+        ],
+    );
+}
+
+#[test]
+fn a_missing_key_is_no_stock_of_zero() {
+    says(
+        &drawn(
+            1_016_609,
+            [
+                "kind = 'redis-sentinel', down_after = '3s', failover_timeout = '5s'",
+                "recipe = 'redis-py', ttl = '3s', stock_in = 'redis-and-store'",
+                "stock = 200, buyers = 4, hold = '1s..2s'",
+                "max = 6, focused = false, pairs = true",
+            ],
+        ),
+        &["buyer-1 finds no stock on redis-2.", "!a stock of 0"],
+    );
+}
+
+#[test]
+fn a_chain_of_foreign_releases_can_begin_with_long_work() {
+    says(
+        &drawn(
+            1_003_100,
+            [
+                "kind = 'redis-sentinel', down_after = '3s', failover_timeout = '5s'",
+                "recipe = 'set-nx-plain-del', ttl = '3s', stock_in = 'redis'",
+                "stock = 200, buyers = 3, work = '100ms..1s'",
+                "max = 3, focused = false, pairs = true",
+            ],
+        ),
+        &["because the work of buyer-2 took longer than its lease"],
+    );
+}
+
+#[test]
+fn a_late_release_removes_the_key_that_the_next_turn_has_taken_over() {
+    says(
+        &drawn(
+            601_408,
+            [
+                "kind = 'redis-sentinel', down_after = '2s', replicas = 1",
+                "recipe = 'lock-registry'",
+                "stock = 20, buyers = 4, work = '50ms..300ms', retries = 1, store_timeout = '2s'",
+                "max = 3, focused = true, pairs = false",
+            ],
+        ),
+        &["A request of buyer-2 removes its own lock", "because a network delay of 2.2 s held up"],
+    );
+}
+
+#[test]
+fn a_lost_connection_has_the_fault_of_its_server() {
+    says(
+        &drawn(
+            3_029_502,
+            [
+                "kind = 'zookeeper', tick = '500ms'",
+                "recipe = 'ephemeral-node', session_timeout = '4s'",
+                "stock = 5, buyers = 2, work = '50ms..300ms'",
+                "max = 4, focused = true, pairs = false",
+            ],
+        ),
+        &["A crash of zk-2 (down for 10 ms) parted buyer-1 from its server zk-2."],
+    );
+    says(
+        &drawn(
+            3_030_510,
+            [
+                "kind = 'zookeeper', tick = '500ms'",
+                "recipe = 'curator', session_timeout = '4s'",
+                "stock = 60, buyers = 3, work = '100ms..1s', retries = 1, store_timeout = '2s'",
+                "max = 2, focused = true, pairs = true, on = 'servers'",
+            ],
+        ),
+        &["of zk-3 for 5 s at 3.170s left too few servers for a quorum"],
+    );
+}
+
+#[test]
+fn a_slow_clock_delays_the_renewals() {
+    says(
+        &drawn(
+            600_703,
+            [
+                "kind = 'etcd'",
+                "recipe = 'etcd-mutex', ttl = '3s'",
+                "stock = 60, buyers = 4, work = '50ms..300ms', fencing = 'reads-and-writes'",
+                "max = 4, focused = true, pairs = false",
+            ],
+        ),
+        &["a clock drift of -50 % on buyer-4 delayed its renewals"],
+    );
+}
+
+#[test]
+fn a_waiter_on_a_half_open_connection_has_its_cause() {
+    says(
+        &drawn(
+            4_018_802,
+            [
+                "kind = 'mysql'",
+                "recipe = 'get-lock'",
+                "stock = 5, buyers = 3, work = '100ms..1s'",
+                "max = 6, focused = false, pairs = true",
+            ],
+        ),
+        &["a power loss of mysql-1 (down for 500 ms) left the connection half-open"],
+    );
+}
+
+#[test]
+fn the_fault_of_a_request_ends_with_the_death_of_its_client() {
+    says(
+        &drawn(
+            2_004_001,
+            [
+                "kind = 'redis-sentinel', down_after = '2s', persistence = 'aof-everysec', min_replicas_to_write = 1",
+                "recipe = 'setnx-expire', ttl = '3s', stock_in = 'redis'",
+                "stock = 60, buyers = 2, work = '100ms..1s'",
+                "max = 6, focused = true, pairs = true, kinds = ['failover', 'partition', 'power-loss', 'pause']",
+            ],
+        ),
+        &["for 2.2 s. (timing only)", "!To fail in this way"],
+    );
+}
+
+#[test]
+fn one_of_several_independent_servers_does_not_end_a_lease() {
+    says(
+        &drawn(
+            402_301,
+            [
+                "kind = 'redis-independent'",
+                "recipe = 'redlock', ttl = '4s'",
+                "stock = 5, buyers = 2, hold = '200ms..900ms', fencing = 'writes'",
+                "max = 6, focused = true, pairs = false",
+            ],
+        ),
+        &["The key of buyer-2 expired 4 s after the grant", "!after 2.7 s", "!expired 2.7 s"],
+    );
+}
+
+#[test]
+fn a_line_for_several_servers_does_not_have_the_timeout_of_the_store() {
+    says(
+        &drawn(
+            520_802,
+            [
+                "kind = 'redis-sentinel', down_after = '1s'",
+                "recipe = 'redisson-fenced', watchdog_timeout = '6s'",
+                "stock = 200, buyers = 4, hold = '200ms..900ms'",
+                "max = 6, focused = true, pairs = false, kinds = ['failover', 'partition', 'power-loss', 'pause']",
+            ],
+        ),
+        &["!on store, redis-1"],
+    );
+}
+
+#[test]
+fn a_master_that_the_sentinels_choose_again_is_not_called_old() {
+    says(
+        &drawn(
+            5_009_402,
+            [
+                "kind = 'redis-sentinel', down_after = '1s'",
+                "recipe = 'set-nx-get-del', ttl = '3s'",
+                "stock = 5, buyers = 4, hold = '1s..2s'",
+                "max = 9, focused = true, pairs = true, kinds = ['failover', 'partition', 'one-way-partition'], on = 'servers'",
+            ],
+        ),
+        &["buyer-2 gets the lock from the master redis-3,", "!old master redis-3"],
+    );
+}
+
+#[test]
+fn a_promotion_that_comes_to_nothing_says_so() {
+    says(
+        &drawn(
+            5_006_201,
+            [
+                "kind = 'redis-sentinel', down_after = '1s'",
+                "recipe = 'set-nx-get-del', ttl = '3s', stock_in = 'redis-and-store'",
+                "stock = 60, buyers = 4, work = '50ms..300ms', reload = 'when-sold-out'",
+                "max = 9, focused = false, pairs = false, kinds = ['failover', 'partition', 'one-way-partition'], on = 'servers'",
+            ],
+        ),
+        &["The promotion is undone: redis-1 becomes a replica of redis-2"],
+    );
+}
+
+#[test]
+fn a_stale_write_is_marked_and_not_the_loss_of_its_copy() {
+    says(
+        &drawn(
+            5_011_701,
+            [
+                "kind = 'redis-sentinel', down_after = '1s'",
+                "recipe = 'redis-py', ttl = '3s', stock_in = 'redis'",
+                "stock = 200, buyers = 3, work = '100ms..1s', fencing = 'reads-and-writes'",
+                "max = 9, focused = false, pairs = false, kinds = ['failover', 'partition', 'one-way-partition'], on = 'servers'",
+            ],
+        ),
+        &[
+            "✖ buyer-1 changes the stock on redis-1",
+            "↯ The new stock does not reach",
+            "!1 of 3 agree",
+        ],
+    );
+}
+
+#[test]
+fn a_remark_does_not_cover_a_violation_after_the_story() {
+    let faults = "duration = '40s'\nshop = { stock = 1000, buyers = 2, hold = '1s' }\nfaults = [\n\
+        { kind = 'clock-jump', node = 'buyer-2', by = '1s', at = '1ms' },\n\
+        { kind = 'pause', node = 'holder', for = '6s', when = { event = 'stock-seen' } },\n\
+        { kind = 'crash', node = 'redis', for = '1s', at = '20s' },\n]";
+    says(
+        &sale(0, "'redis'", "'set-nx', ttl = '3s'", faults),
+        &["(not needed for the violation at"],
+    );
+}
+
+#[test]
+fn a_fault_at_an_unreplicated_write_is_why_the_replica_lacks_it() {
+    let file = include_str!("../../sim/report/src/html/laws/rare.txt").split("\n---\n");
+    let [token, write] = [0, 1].map(|it| {
+        Scenario::from_toml("rare", file.clone().nth(it).unwrap_or_default()).expect("a scenario")
+    });
+    says(
+        &token,
+        &["at the moment `unreplicated-deduction` also kept redis-2 from the other servers"],
+    );
+    says(&write, &["why buyer-2 worked without the lock"]);
+}
+
+#[test]
+fn a_later_grant_does_not_stand_below_the_write_that_it_makes_stale() {
+    says(
+        &drawn(
+            800_801,
+            [
+                "kind = 'redis', save = '1 1'",
+                "recipe = 'set-nx-get-del', ttl = '3s'",
+                "stock = 20, buyers = 3, work = '50ms..300ms', fencing = 'reads-and-writes'",
+                "max = 4, focused = true, pairs = false",
+            ],
+        ),
+        &["buyer-2 got the lock at 6.1", "!gets the lock next"],
+    );
+}
+
+#[test]
+fn a_key_that_each_try_gives_back_is_not_why_the_lock_is_stuck() {
+    says(
+        &drawn(
+            701_400,
+            [
+                "kind = 'redis'",
+                "recipe = 'set-nx', ttl = '4s', wait_replicas = 1, stock_in = 'redis'",
+                "stock = 60, buyers = 2, hold = '200ms..900ms', reload = 'when-missing'",
+                "max = 2, focused = true, pairs = true",
+            ],
+        ),
+        &["!until that lease runs out"],
+    );
+}
