@@ -1,12 +1,13 @@
 //! Gives a diagram the steps of an explanation, each with its commands and their ends.
 
 use fencepost_core::machine::NodeId;
+use fencepost_core::note::Note;
 
 use super::Run;
 use super::calls::Call;
 use super::names::Names;
 use super::rule::Chosen;
-use crate::story::steps::Step;
+use crate::story::steps::{Fate, Step};
 
 #[derive(Clone)]
 pub struct Told {
@@ -22,11 +23,31 @@ pub struct Command {
     pub servers: Vec<NodeId>,
     /// Whether the server sends it unasked, as it does the event of a watch.
     pub is_push: bool,
+    /// Whether it has set the key of a lock.
+    pub sets_lock: bool,
+    /// What has become of the request. Of several servers, one is enough for an arrival.
+    pub fate: Fate,
     /// The request with its reply.
     pub text: String,
 }
 
+fn fate(call: &Call<'_>) -> Fate {
+    match call.0.iter().any(|it| it.arrived.is_some() || it.received.is_some()) {
+        true => Fate::Arrives,
+        false if call.first().closed.is_some() => Fate::Lost,
+        false => Fate::OnItsWay,
+    }
+}
+
 impl Run<'_> {
+    fn sets_lock(&self, call: &Call<'_>) -> bool {
+        let Some(arrived) = call.first().arrived else { return false };
+        let later = self.history.records().iter().skip(arrived.0 as usize + 1);
+        later.take_while(|it| it.cause == Some(arrived)).any(|it| {
+            matches!(self.history.note_of(it), Some(Note::KeySet { key, .. }) if self.roles.locks.contains(key))
+        })
+    }
+
     /// An arrow has little room. A script on the stock ends with the command that reads or changes it.
     fn label(&self, call: &Call<'_>) -> String {
         self.last_on_stock(call).unwrap_or_else(|| self.words(call))
@@ -42,6 +63,8 @@ impl Run<'_> {
                 client: call.first().client,
                 servers: call.0.iter().map(|it| it.server).collect(),
                 is_push: call.first().is_push(),
+                sets_lock: self.sets_lock(call),
+                fate: fate(call),
                 text: names.shorten(&self.label(call)),
             });
         }

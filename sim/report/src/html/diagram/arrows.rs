@@ -57,11 +57,11 @@ pub fn of(told: &Told, outcome: &Outcome, roles: &Roles) -> Vec<Sent> {
         first.label.clone_from(command);
     }
     let push = told.commands.iter().rfind(|it| it.is_push);
-    let request = last_request(told);
+    let requests = deciding_requests(told);
     let spot =
         |node: NodeId| if roles.store == Some(node) { Spot::Store } else { Spot::Node(node) };
     let mut commands = Vec::new();
-    for Command { client, servers, is_push, text } in push.into_iter().chain(&request) {
+    for Command { client, servers, is_push, text, fate, .. } in push.into_iter().chain(&requests) {
         let (client, servers) = (spot(*client), Vec::from_iter(servers.iter().copied().map(spot)));
         let is_with_store = servers.contains(&Spot::Store);
         let is_same = |it: &mut Sent| {
@@ -69,8 +69,10 @@ pub fn of(told: &Told, outcome: &Outcome, roles: &Roles) -> Vec<Sent> {
                 && it.spots().any(|it| it == Spot::Store) == is_with_store
         };
         let same = all.extract_if(.., is_same).last();
-        let fate =
-            same.map(|it| it.fate).filter(|it| *it != Fate::OnItsWay).unwrap_or(Fate::Arrives);
+        let fate = same
+            .map(|it| it.fate)
+            .filter(|it| matches!(it, Fate::Lost | Fate::Refused))
+            .unwrap_or(*fate);
         let (from, to) = if *is_push { (servers, vec![client]) } else { (vec![client], servers) };
         commands.push(Sent { from, to, label: text.clone(), fate });
     }
@@ -86,16 +88,26 @@ pub fn of(told: &Told, outcome: &Outcome, roles: &Roles) -> Vec<Sent> {
     all
 }
 
-/// The last request of a step decides it. A short one, such as `WAIT`, leaves room for the one before.
-fn last_request(told: &Told) -> Option<Command> {
+/// The last request of a step decides it. A short one, such as `WAIT`, leaves room for the one before. So does one that
+/// only follows the setting of the lock's key, such as the `EXPIRE` after `SETNX`.
+fn deciding_requests(told: &Told) -> Vec<Command> {
     const SHORT: usize = 24;
-    let mut requests = told.commands.iter().rev().filter(|it| !it.is_push);
-    let mut last = requests.next()?.clone();
-    let is_short = last.text.split(" (").next().is_some_and(|it| it.chars().count() <= SHORT);
-    if let Some(before) = requests.next().filter(|it| it.servers == last.servers && is_short) {
-        last.text = format!("{}; {}", before.text, last.text);
+    let all = Vec::from_iter(told.commands.iter().filter(|it| !it.is_push));
+    let is_short =
+        |it: &Command| it.text.split(" (").next().is_some_and(|it| it.chars().count() <= SHORT);
+    let shown = match (all.iter().position(|it| it.sets_lock), &all[..]) {
+        (Some(first), _) => &all[first..all.len().min(first + 2)],
+        (None, [.., before, last]) if before.servers == last.servers && is_short(last) => {
+            &all[all.len() - 2..]
+        }
+        (None, _) => &all[all.len().saturating_sub(1)..],
+    };
+    match *shown {
+        [one, other] if (&one.servers, one.fate) == (&other.servers, other.fate) => {
+            vec![Command { text: format!("{}; {}", one.text, other.text), ..one.clone() }]
+        }
+        _ => shown.iter().copied().cloned().collect(),
     }
-    Some(last)
 }
 
 /// Makes one arrow of those that say the same and share an end.

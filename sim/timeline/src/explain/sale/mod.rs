@@ -167,6 +167,8 @@ fn of_call(outcome: &Outcome, who: &str, call: &Call, shown: &[&Call]) -> Line {
         client: call.client,
         servers: vec![call.server],
         is_push: false,
+        sets_lock: false,
+        fate,
         text: call.text.clone(),
     };
     line.call = Some((command, capitalised(&format!("{who} asks {server}.{remarks}"))));
