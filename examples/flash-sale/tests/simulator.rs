@@ -315,3 +315,46 @@ fn the_guide_shows_the_first_mistake() {
         assert!(files.contains(part), "{part}");
     }
 }
+
+/// The clients connect at once, and then buy one after the other. So only a stale read can sell the ticket twice.
+#[test]
+fn a_story_says_that_a_read_of_zookeeper_is_stale() {
+    let session = |node: &Node| node.zookeeper(4 * SECOND);
+    let cut = Fault::partition_between([Who::Node("zk-1")], ["zk-2", "zk-3"].map(Who::Node));
+    let sale = Scenario::zookeeper()
+        .with_database(Orders::new())
+        .with_setup(async move |node: Node| {
+            session(&node).create("/tickets", "1", CreateMode::PERSISTENT).await?;
+            Ok(())
+        })
+        .with_clients(2, async move |node: Node| {
+            session(&node).get_data("/tickets", false).await?;
+            node.host()
+                .sleep(if node.name() == "client-1" { SECOND / 4 } else { SECOND / 2 })
+                .await;
+            if session(&node).get_data("/tickets", false).await?.0 == "1" {
+                node.transaction("insert", |orders: &mut Orders| orders.push(1)).await?;
+                session(&node).set_data("/tickets", "0", None).await?;
+            }
+            Ok(())
+        })
+        .with_check("books", async |node: Node| {
+            assert!(node.transaction("count", |orders: &mut Orders| orders.len()).await? < 2);
+            Ok(())
+        })
+        .with_faults([cut.at(When::Start).after(SECOND * 42 / 10).lasting(SECOND)]);
+    let story = sale.sweep(0..30).must_find("books").story();
+    assert!(story.contains("This read is stale: zk-1 answers from its own copy"), "{story}");
+}
+
+#[test]
+fn a_pause_that_meets_nothing_has_no_waking() {
+    let sale = on_one_redis().with_clients(1, async |node: Node| {
+        node.host().sleep(5 * SECOND).await;
+        Ok(())
+    });
+    let pause = Fault::pause(Who::Node("client-4")).at(When::Start).after(2 * SECOND);
+    let sale = sale.with_faults([pause.lasting(SECOND)]);
+    let text = report::explain(&sale, &sale.run(0).unwrap());
+    assert!(!text.contains("stops for") && !text.contains("wakes up"), "{text}");
+}

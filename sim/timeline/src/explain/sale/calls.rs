@@ -10,6 +10,7 @@ use fencepost_zookeeper::model::protocol::{Answer, Op, Packet};
 
 use super::super::exchanges::{Exchange, Exchanges, logged};
 use super::super::is_late;
+use super::stale::Versions;
 use crate::words::cut;
 use crate::world::Role;
 use crate::world::history::{Event, History, RecordId};
@@ -40,6 +41,8 @@ pub struct Call {
     pub writes: Vec<String>,
     /// What the network did to it.
     pub fate: Option<String>,
+    /// Says that it has read old data from a server that lags behind.
+    pub lag: Option<String>,
 }
 
 impl Call {
@@ -49,6 +52,7 @@ impl Call {
         let is_usual = |it: &str| {
             it.ends_with("→ 1")
                 || it.ends_with("→ QUEUED")
+                || it.starts_with("delete ")
                 || it.ends_with("→ OK") && self.client == earlier.client
         };
         let are_rivals =
@@ -66,6 +70,7 @@ pub fn all(
     let exchanges = Exchanges::of(history, history.end(), details);
     let mut nodes = (0..history.nodes.len() as u16).map(NodeId);
     let has_replicas = nodes.any(|it| history.role(it) == Some(Role::Replica));
+    let versions = Versions::of(history, &exchanges.all);
     let call = |it: &Exchange<'_>| {
         let is_transaction = history.role(it.server) == Some(Role::Store);
         let (text, writes) = match it.message {
@@ -94,6 +99,7 @@ pub fn all(
             text,
             writes,
             fate: fate(history, it),
+            lag: versions.lag(it),
         })
     };
     exchanges.all.iter().filter_map(call).collect()
@@ -214,7 +220,7 @@ fn of_zookeeper(
     Some((text.clone(), Vec::from_iter(has_written.then_some(text))))
 }
 
-fn answer(history: &History, sent: RecordId) -> Option<&Answer> {
+pub fn answer(history: &History, sent: RecordId) -> Option<&Answer> {
     let Event::Sent(reply) = history.record(sent)?.event else { return None };
     let Message::ZooKeeper(packet) = &history.message(reply).message else { return None };
     if let Packet::Reply { result: Ok(answer), .. } = &**packet { Some(answer) } else { None }
@@ -237,4 +243,34 @@ fn fate(history: &History, it: &Exchange<'_>) -> Option<String> {
         (_, None) => Some("The client gets no reply.".to_owned()),
     };
     Some(joined(late.into_iter().chain(reply), " ")).filter(|it| !it.is_empty())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn write(client: u16, text: &str) -> Call {
+        Call {
+            client: NodeId(client),
+            server: NodeId(0),
+            request: Some(client.into()),
+            sent: RecordId(0),
+            record: RecordId(0),
+            has_arrived: true,
+            is_transaction: false,
+            only_on: None,
+            name: String::new(),
+            text: text.to_owned(),
+            writes: vec![text.to_owned()],
+            fate: None,
+            lag: None,
+        }
+    }
+
+    #[test]
+    fn the_second_release_of_a_znode_is_no_repeated_write() {
+        let repeats = |text| write(2, text).repeats(&write(1, text)).is_some();
+        assert!(repeats("setData /tickets \"9\" → ok"));
+        assert!(!repeats("delete /lock → ok"));
+    }
 }

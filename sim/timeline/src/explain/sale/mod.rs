@@ -5,12 +5,14 @@
 //! ```text
 //! calls    words each command and transaction     chosen   the requests that are shown, if there are many
 //! lost     proves that a server has lost a write  servers  the faults, and what the servers do about them
+//! stale    proves that a read of ZooKeeper is stale
 //! ```
 
 mod calls;
 mod chosen;
 mod lost;
 mod servers;
+mod stale;
 
 use fencepost_core::lean::Order as _;
 use fencepost_scenario::own::sale::requests::{self, Request, noted};
@@ -153,8 +155,9 @@ fn of_call(outcome: &Outcome, who: &str, call: &Call, shown: &[&Call]) -> Line {
     let has_failed = !outcome.verdict.violations.is_empty();
     let tone =
         if has_failed && (loss.is_some() || repeat.is_some()) { Tone::Bad } else { Tone::Plain };
-    let remarks =
-        String::from_iter(call.fate.iter().chain(&loss).chain(&repeat).map(|it| format!(" {it}")));
+    let remarks = String::from_iter(
+        call.fate.iter().chain(&call.lag).chain(&loss).chain(&repeat).map(|it| format!(" {it}")),
+    );
     let text = format!("{who} on {server}: {}.{remarks}", call.text);
     let need = if call.request.is_some() { Need::Cause } else { Need::Detail };
     let mut line = Line::new(history, call.record, need, &text).with_tone(tone);

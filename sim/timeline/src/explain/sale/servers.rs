@@ -11,21 +11,31 @@ use crate::story::machines::Rank;
 use crate::story::steps::{Need, Spot, Tone};
 use crate::words::clause;
 use crate::world::Role;
-use crate::world::history::{Event, FaultId, RecordId};
+use crate::world::history::{Event, FaultId, Record, RecordId};
 
 /// Returns the steps after the setup. `shown` are the calls of the story.
 pub fn lines(outcome: &Outcome, opens: RecordId, shown: &[&Call]) -> Vec<Line> {
     let history = &outcome.run.history;
     let fired = |id: FaultId| outcome.run.faults.get(id.0 as usize).filter(|it| it.fired);
+    // A pause that has met no request has no step, so its end has none.
+    let ends_a_fired_fault = |it: &Record| {
+        let cause = it.cause.and_then(|it| history.record(it)).map(|it| it.event);
+        matches!(cause, Some(Event::FaultEnded(id)) if fired(id).is_some())
+    };
     let nodes = (0..history.nodes.len() as u16).map(NodeId);
     let mut masters = Vec::from_iter(nodes.filter(|it| history.role(*it) == Some(Role::Server)));
-    let mut lines = Vec::new();
+    let (mut lines, mut holding) = (Vec::new(), Vec::new());
     for (id, record) in (0..).map(RecordId).zip(history.records()).skip(opens.0 as usize) {
         let (node, name) = (record.node, history.name(record.node));
         let mut fault = None;
         let text = match (record.event, history.note_of(record)) {
             (Event::FaultBegan(began), _) => {
                 let Some(it) = fired(began).map(|it| &it.fault) else { continue };
+                // Its message has the step, because earlier ones can still pass.
+                if it.kind().class() == FaultClass::Holds {
+                    holding.push(began);
+                    continue;
+                }
                 fault = Some(began);
                 match &it.start {
                     Start::When(trigger) if trigger.event == UNREPLICATED_DEDUCTION => {
@@ -34,13 +44,23 @@ pub fn lines(outcome: &Outcome, opens: RecordId, shown: &[&Call]) -> Vec<Line> {
                     _ => clause(it),
                 }
             }
+            (Event::Held(message), _) => {
+                let sent = history.message(message);
+                let [from, to] = [sent.from, sent.to].map(|it| history.name(it));
+                let holds_it = |it: &FaultId| {
+                    fired(*it).is_some_and(|it| it.fault.action.nodes() == [from, to])
+                };
+                let Some(place) = holding.iter().rposition(holds_it) else { continue };
+                fault = Some(holding.remove(place));
+                format!("the network delays a message from {from} to {to}")
+            }
             (Event::FaultEnded(ended), _)
                 if fired(ended)
                     .is_some_and(|it| it.fault.kind().class() == FaultClass::CutsLinks) =>
             {
                 "the partition is over".to_owned()
             }
-            (Event::Resumed, _) => format!("{name} wakes up"),
+            (Event::Resumed, _) if ends_a_fired_fault(record) => format!("{name} wakes up"),
             (Event::Started { incarnation: 1.. }, _) => format!("{name} starts again"),
             (_, Some(Note::Promoted)) => {
                 masters.push(node);
