@@ -2,7 +2,7 @@
 
 use fencepost_core::machine::NodeId;
 use fencepost_core::note::Note;
-use fencepost_timeline::story::steps::Spot;
+use fencepost_timeline::story::steps::{Fate, Spot};
 use fencepost_world::Role;
 use fencepost_world::history::RecordId;
 use fencepost_world::judge::{ViolationKind, holds};
@@ -113,4 +113,25 @@ pub fn lanes_have_the_roles_of_their_time(case: &Case<'_>) -> Vec<String> {
         .filter(is_wrong)
         .map(|it| format!("{}: {}", it.name, it.rank))
         .collect()
+}
+
+/// A request that has not arrived has no arrow that arrives, and the arrows of a grant have the command that took the key.
+pub fn arrows_are_those_of_the_requests(case: &Case<'_>) -> Vec<String> {
+    let mut wrong = Vec::new();
+    for step in &case.diagram.steps {
+        let arriving = step.arrows.iter().filter(|it| it.fate == Fate::Arrives);
+        wrong.extend(
+            arriving.filter(|it| it.label.contains("(not delivered")).map(|it| it.label.clone()),
+        );
+        let told = case
+            .explanation
+            .told()
+            .iter()
+            .filter(|it| it.step.text == step.text && it.step.record == step.record);
+        let takes_key = |it: &str| it.starts_with("SETNX ") && it.contains("→ 1");
+        let is_missing = told.flat_map(|it| &it.commands).any(|it| takes_key(&it.text))
+            && !step.arrows.iter().any(|it| takes_key(&it.label));
+        wrong.extend(is_missing.then(|| format!("no SETNX at {}", step.at)));
+    }
+    wrong
 }

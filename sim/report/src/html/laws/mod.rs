@@ -29,11 +29,14 @@ use super::{Diagram, claim, diagram};
 /// A law returns each of its breaches.
 type Law = fn(&Case<'_>) -> Vec<String>;
 
-const LAWS: [(&str, Law); 12] = [
+const LAWS: [(&str, Law); 16] = [
     ("each kind of violation has its ✖", steps::each_kind_has_its_step),
     ("why is about the worst violation", steps::why_is_about_the_worst),
     ("the counts of the steps are those of their time", steps::counts_are_those_of_their_time),
     ("the roles of the steps are those of their time", steps::roles_are_those_of_their_time),
+    ("an old master is the one that gives way", steps::an_old_master_gives_way),
+    ("each ✖ comes without the faults that are not needed", steps::no_violation_needs_a_bystander),
+    ("the end of a fault follows its begin", steps::an_end_has_its_begin),
     ("a call has the result that its caller got", steps::a_call_has_the_result_of_its_caller),
     ("a call of a sale is that of its record", sale::a_call_is_that_of_its_record),
     ("a write that is called lost is missing", sale::a_lost_write_is_missing_at_the_end),
@@ -42,6 +45,7 @@ const LAWS: [(&str, Law); 12] = [
     ("a text agrees with the verdict", words::agrees_with_the_verdict),
     ("the bars are those of their time", diagram::laws::bars_are_those_of_their_time),
     ("the lanes have the roles of their time", diagram::laws::lanes_have_the_roles_of_their_time),
+    ("the arrows are those of the requests", diagram::laws::arrows_are_those_of_the_requests),
 ];
 
 /// A run with all that is said about it.
@@ -50,7 +54,7 @@ pub struct Case<'a> {
     pub outcome: &'a Outcome,
     pub history: &'a History,
     pub diagram: Diagram,
-    explanation: Explanation,
+    pub explanation: Explanation,
 }
 
 impl Case<'_> {

@@ -1,10 +1,11 @@
 //! The laws of the steps and of `why`.
 
+use fencepost_core::lean::Order as _;
 use fencepost_core::machine::NodeId;
 use fencepost_core::note::Note;
 use fencepost_timeline::story::steps::{Need, Step, Tone};
 use fencepost_world::history::Event;
-use fencepost_world::judge::{Level, ViolationKind};
+use fencepost_world::judge::{Level, Violation, ViolationKind};
 
 use super::Case;
 
@@ -95,6 +96,67 @@ pub fn roles_are_those_of_their_time(case: &Case<'_>) -> Vec<String> {
         })
     };
     case.steps().filter(is_wrong).map(|it| it.text.clone()).collect()
+}
+
+/// Of two masters under the Sentinels, the one that is called old does not outlast the other.
+pub fn an_old_master_gives_way(case: &Case<'_>) -> Vec<String> {
+    let (history, backend) = (case.history, case.scenario.backend.as_ref());
+    let is_wrong = |step: &&Step| {
+        let next = history.notes().find_map(|(id, record, note)| match *note {
+            _ if id <= step.record => None,
+            Note::Promoted => Some(None),
+            Note::ReplicaOf { master } if case.role(record.node, step.record) == Some("master") => {
+                Some(Some([record.node, master]))
+            }
+            _ => None,
+        });
+        let Some([loser, winner]) = next.flatten() else { return false };
+        let promoted = |node| {
+            let earlier = history.notes().take_while(|it| it.0 < step.record);
+            earlier
+                .filter(|it| it.1.node == node && matches!(it.2, Note::Promoted))
+                .last()
+                .map(|it| it.0)
+        };
+        let says =
+            |words, node| step.text.contains(&format!("from the {words} {}", history.name(node)));
+        says("old master", winner) && promoted(loser) != promoted(winner)
+            || says("master", loser) && promoted(loser) < promoted(winner)
+    };
+    let steps = case.steps().filter(|_| backend.is_some_and(|it| it.as_str() == "redis-sentinel"));
+    steps.filter(is_wrong).map(|it| it.text.clone()).collect()
+}
+
+/// A fault is "not needed" without a further word only if the seed has each `✖` of the story without it.
+pub fn no_violation_needs_a_bystander(case: &Case<'_>) -> Vec<String> {
+    let Some(needless) = case.steps().find(|it| it.text.ends_with("(not needed)")) else {
+        return Vec::new();
+    };
+    let outcome = case.outcome;
+    let mut kept = case.explanation.faults().concat();
+    kept.order();
+    let mut fewer = case.scenario.clone().with_fixed_duration(None);
+    (fewer.random_faults, fewer.duration) = (None, outcome.run.simulated);
+    fewer.faults = kept.iter().map(|it| outcome.plan[it.0 as usize].clone()).collect();
+    let again = fewer.run(outcome.run.seed).expect("it runs").verdict.violations;
+    let is_gone = |it: &&Violation| {
+        case.steps().any(|step| (step.record, step.tone) == (it.record, Tone::Bad))
+            && again.iter().all(|other| (other.kind, &other.nodes) != (it.kind, &it.nodes))
+    };
+    let gone = outcome.verdict.violations.iter().filter(is_gone);
+    gone.map(|it| format!("{} at {}, beside: {}", it.kind, it.at, needless.text)).collect()
+}
+
+/// A step that tells the end of a pause or of a partition has the begin of that fault above it.
+pub fn an_end_has_its_begin(case: &Case<'_>) -> Vec<String> {
+    let is_wrong = |step: &&Step| {
+        let record = case.history.record(step.record).expect("a step has a record");
+        let waking = record.cause.filter(|_| record.event == Event::Resumed);
+        let event =
+            waking.and_then(|it| case.history.record(it)).map_or(record.event, |it| it.event);
+        matches!(event, Event::FaultEnded(id) if step.tone != Tone::Bad && case.steps().all(|it| it.fault != Some(id)))
+    };
+    case.steps().filter(is_wrong).map(|it| format!("{}: {}", it.at, it.text)).collect()
 }
 
 /// A caller that is said to have acquired the lock begins a hold before it removes a key or gives up.
