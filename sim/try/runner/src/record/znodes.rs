@@ -25,8 +25,19 @@ impl Znodes {
 
     /// Whether a node is the first of its queue. Source: ZooKeeper's guide, "Sequence Nodes": a name ends with ten digits.
     pub fn is_first(&self, node: &Name) -> bool {
-        let same = self.0.keys().filter(|it| queue(it) == queue(node));
-        same.min_by_key(|it| it.as_bytes().last_chunk::<10>()) == Some(node)
+        self.first_of(queue(node)).is_some_and(|it| it.0 == node)
+    }
+
+    fn first_of(&self, parent: Option<&[u8]>) -> Option<(&Name, &u64)> {
+        let children = self.0.iter().filter(|it| queue(it.0) == parent);
+        children.min_by_key(|it| it.0.as_bytes().last_chunk::<10>())
+    }
+
+    /// Returns the session behind the node that a request names. A queue stands for its first node, whoever has created it.
+    pub fn awaited(&self, is_named: impl Fn(&Name) -> bool) -> Option<u64> {
+        // A request for a node also names each parent, and those come first.
+        let (node, session) = self.0.iter().rfind(|it| is_named(it.0))?;
+        Some(*self.first_of(Some(node.as_bytes())).map_or(session, |it| it.1))
     }
 
     /// Returns the queue that a reply lists, if this session has its first node.
@@ -40,11 +51,6 @@ impl Znodes {
         let mut own = self.0.iter().filter(|it| *it.1 == session).map(|it| it.0);
         let first = own.find(|it| is_listed(it) && self.is_first(it))?;
         Some(Name::from(bytes::Bytes::copy_from_slice(queue(first)?)))
-    }
-
-    /// Returns each node with its session.
-    pub fn iter(&self) -> impl Iterator<Item = (&Name, &u64)> {
-        self.0.iter()
     }
 
     /// Whether a session has another node in the queue of this one.
@@ -66,6 +72,16 @@ mod tests {
         let names = ["/q/b-0000000001", "/q/a-0000000002", "/r/a-0000000000"].map(Name::from);
         let nodes = Znodes(names.iter().map(|it| (it.clone(), 1)).collect());
         assert_eq!(names.map(|it| nodes.is_first(&it)), [true, false, true]);
+    }
+
+    #[test]
+    fn a_waiter_waits_for_the_node_that_it_watches_or_for_the_first_one() {
+        let all = [("/q", 1), ("/q/b-0000000001", 2), ("/q/a-0000000002", 3)];
+        let nodes = Znodes(all.map(|(path, session)| (Name::from(path), session)).into());
+        for (path, session) in [("/q", 2), ("/q/a-0000000002", 3)] {
+            let is_named = |it: &Name| path.as_bytes().starts_with(it.as_bytes());
+            assert_eq!(nodes.awaited(is_named), Some(session), "{path}");
+        }
     }
 
     #[test]

@@ -33,10 +33,11 @@ impl Collision {
             own.clone().find(|(path, _)| path != lock).or_else(|| own.next())
         })?;
         let mut own = Vec::from_iter(requests().filter(|it| Some(it.copy) == *owner));
-        // A waiter may ask again and again.
+        // A waiter may ask again and again. On a new connection, it may have missed the first reply.
         let answer = |it: &Exchange| it.reply.as_ref().map(|it| it.rows.clone());
         own.dedup_by(|next, first| {
-            next.request.text == first.request.text && answer(next) == answer(first)
+            (&next.request.text, next.connection) == (&first.request.text, first.connection)
+                && answer(next) == answer(first)
         });
         let shown = &own[own.len().saturating_sub(MOST_LAST)..];
         let (first, last) = (*shown.first()?, *shown.last()?);

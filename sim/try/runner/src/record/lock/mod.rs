@@ -215,8 +215,8 @@ impl LockTracker {
             let own =
                 history.messages().iter().rev().filter(|it| it.from == self.copies[copy].node);
             let last = own.map(|it| &it.message).find(|it| it.sort() != Sort::Chatter)?;
-            let (_, session) = self.znodes.iter().find(|it| protocol.names_lock(last, it.0))?;
-            self.copies.iter().position(|it| it.session == Some(*session))
+            let session = self.znodes.awaited(|it| protocol.names_lock(last, it))?;
+            self.copies.iter().position(|it| it.session == Some(session))
         };
         let wait = |copy| (copy, watched(copy).or(self.owner.map(|it| it.0)));
         self.waiting().into_iter().map(wait).collect()
