@@ -23,7 +23,7 @@ use super::findings::{CheckerResult, Patience, Stuck};
 use super::safety::why_no_holds;
 use crate::bounds::{Bounds, LEAST_STUCK};
 use crate::lease::{Expiry, LONGEST_LEASE};
-use crate::log::{Exchange, Leftover, Log, Standstill, StrayRelease, kept};
+use crate::log::{AT_ONCE, Exchange, Leftover, Log, Standstill, StrayRelease, kept};
 use crate::plan::Faults;
 use crate::settings::Settings;
 use crate::step::{Step, longest_rest, usual_hold};
@@ -272,8 +272,17 @@ pub fn forgotten_locks(log: &Log) -> impl Iterator<Item = &Leftover> {
         let until = left.until.unwrap_or(log.span.closed);
         let is_hindered = log.run.faults.iter().any(|record| {
             let Some(began) = record.began_at.filter(|at| *at <= until) else { return false };
+            // Only the line `acquired` shows that a copy knows of its grant. Its request may have timed out.
+            let may_hide_grant = log.plan.reading.infers_holds
+                && began <= left.granted + AT_ONCE
+                && record.fault.length.is_some_and(|it| began + it + AT_ONCE >= left.granted);
             match (record.fault.kind(), record.fault.length) {
-                (FaultKind::HoldMessage | FaultKind::ClockJump, _) => false,
+                _ if may_hide_grant => true,
+                (FaultKind::HoldMessage, _) => false,
+                // A step of the server's clock changes how long the key stays. It is taken back just after a grant.
+                (FaultKind::ClockJump, length) => {
+                    began + length.unwrap_or_default() + SOON >= left.granted
+                }
                 (FaultKind::Pause, Some(length)) => began + length > left.since,
                 (FaultKind::DropConnection, _) => began >= left.granted,
                 (_, length) => length.is_none_or(|length| began + length >= left.granted),
@@ -287,8 +296,9 @@ pub fn forgotten_locks(log: &Log) -> impl Iterator<Item = &Leftover> {
 pub fn describe(left: &Leftover, settings: &Settings, log: &Log) -> String {
     let length = seconds(left.until.unwrap_or(log.span.closed).saturating_since(left.since));
     let cause = if left.has_asked { "its commands did not free it" } else { "it sent no release" };
+    let line = if log.is_silent() { "" } else { " (`released`)" };
     format!(
-        "{} was done with the lock (`released`) at {}, but {cause}: the lock stayed on the server for {length} more",
+        "{} was done with the lock{line} at {}, but {cause}: the lock stayed on the server for {length} more",
         settings.copies[left.copy], left.since
     )
 }

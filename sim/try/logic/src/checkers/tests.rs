@@ -320,6 +320,14 @@ fn a_lock_that_a_fault_has_kept_from_its_release_is_no_misuse() {
 }
 
 #[test]
+fn a_lock_that_a_step_of_the_clock_has_prolonged_is_not_stuck() {
+    let (granted, since, until) = (at(0), at(300), Some(at(2_000)));
+    let left = Leftover { copy: 0, granted, since, until, has_asked: false, was_wanted: true };
+    let log = with(with_faults(&[Named::Clock], SOUND), |it| it.lock.leftovers.push(left));
+    assert_eq!(check(&settings(), &log).misuses, [""; 0]);
+}
+
+#[test]
 fn each_blind_spot_and_misuse_has_one_warning() {
     let verified = Settings { has_verify: true, ..settings() };
     let all: [(&Settings, &str, Change, &str); 9] = [
