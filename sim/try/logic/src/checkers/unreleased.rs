@@ -22,8 +22,10 @@ pub fn unreleased_lock(played: &Played, log: &Log, rounds: &Rounds) -> Option<St
         [played.job.filter(|_| is_short_delay && has_release && knows_grant)?];
     let exchanges = &log.traffic.exchanges;
     let role = |it: &Exchange| rounds.workload.roles.of(&it.request);
-    let is_grant =
-        |it: &Exchange| it.sent < played.began && role(it) == Role::Take && it.is_granted();
+    let is_grant = |it: &Exchange| {
+        let is_lock = !rounds.workload.roles.other_keys.is_on_any(&it.request);
+        it.sent < played.began && role(it) == Role::Take && is_lock && it.is_granted()
+    };
     let place = *job.exchanges.iter().rfind(|it| is_grant(&exchanges[**it]))?;
     let take = &exchanges[place];
     // A lock that is no write ends with its session or its transaction.

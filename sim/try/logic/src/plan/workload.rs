@@ -188,9 +188,17 @@ impl OtherKeys {
 
     /// Whether a request to Redis names such data first.
     pub fn is_on_data(&self, request: &Request) -> bool {
-        !request.statement.is_sql()
-            && request.accesses.first().is_some_and(|it| self.is_data(&it.place))
+        first_key(request).is_some_and(|it| self.is_data(it))
     }
+
+    /// The same for such data and for marks.
+    pub fn is_on_any(&self, request: &Request) -> bool {
+        first_key(request).is_some_and(|it| self.has(it))
+    }
+}
+
+fn first_key(request: &Request) -> Option<&str> {
+    request.accesses.first().filter(|_| !request.statement.is_sql()).map(|it| it.place.as_str())
 }
 
 impl Roles {

@@ -105,6 +105,7 @@ impl<'l> Work<'l> {
         let all = job.exchanges.iter().map(|it| &log.traffic.exchanges[*it]);
         let before_write = all.clone().take_while(|it| roles.of(&it.request) != Role::Write);
         let take = before_write.clone().filter(|it| roles.of(&it.request) == Role::Take);
+        let take = take.filter(|it| !roles.other_keys.is_on_any(&it.request));
         let grant = take.clone().filter(|it| it.is_granted()).last();
         // A job that only waits for its lock has not begun.
         let since = take.last().map(|last| grant.unwrap_or(last).sent);
@@ -146,7 +147,11 @@ fn share_place(one: &Exchange, other: &Exchange) -> bool {
 /// An error of another server may come from the fault itself, as `READONLY` does.
 fn is_refused(write: &Exchange, roles: &Roles) -> bool {
     let status = write.reply.as_ref().and_then(|it| it.status);
+    // `SET NX` on a cache or a stock is meant to find its key there.
+    let fills = write.request.accesses.iter().any(|it| it.is_insert)
+        && roles.other_keys.is_on_data(&write.request);
     roles.of(&write.request) == Role::Write
+        && !fills
         && (Sign::RefusedWrite.is_shown_by(write, roles)
             || write.is_of_shop && write.error().is_some()
             || status.is_some_and(|it| CONFLICTS.contains(&it)))

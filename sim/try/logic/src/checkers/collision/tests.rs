@@ -6,7 +6,7 @@ use super::signs::Objection;
 use super::{Collision, Fencing, Mistake, commits, last_refusals, lost_updates, mistake, pairs};
 use crate::log::{Call, Job, Log, Played};
 use crate::plan::Named;
-use crate::testing::{Stage, at, named, redis, settings, shop, with};
+use crate::testing::{Stage, at, commands, named, redis, settings, shop, with};
 
 const EARLY_RELEASE: &str = "1 BEGIN / 1 LOCK 7 / 1 READ 200 / 1 WRITE 199 / 1 UNLOCK 7
     2 LOCK 7 / 2 READ 200 / 1 COMMIT / 2 WRITE 199 / 2 UNLOCK 7";
@@ -425,18 +425,21 @@ fn a_holder_is_not_blamed_for_the_errors_of_a_server() {
     assert_eq!(stuck("-READONLY"), (None, vec![refusal.to_owned()]));
 }
 
+fn fencing_of_two_jobs(mut log: Log) -> Fencing {
+    let all = &log.traffic.exchanges;
+    let job = |copy| {
+        let exchanges = Vec::from_iter((0..all.len()).filter(|it| all[*it].copy == copy));
+        Job { copy, last: all[*exchanges.last().unwrap()].sent, exchanges, ..Job::default() }
+    };
+    log.rounds.jobs.all = vec![job(0), job(1)];
+    Fencing::of(&Played { job: Some(0), ..Played::default() }, &settings(), &log)
+}
+
 #[test]
 fn a_pass_counts_a_refused_write_only_after_a_rival_in_the_middle_of_the_job() {
     let fencing = |text: &str| {
-        let mut log =
-            shop(&text.replace("STALE", "UPDATE item SET stock = 8 WHERE token = 1 -> none"));
-        let all = &log.traffic.exchanges;
-        let job = |copy| {
-            let exchanges = Vec::from_iter((0..all.len()).filter(|it| all[*it].copy == copy));
-            Job { copy, last: all[*exchanges.last().unwrap()].sent, exchanges, ..Job::default() }
-        };
-        log.rounds.jobs.all = vec![job(0), job(1)];
-        Fencing::of(&Played { job: Some(0), ..Played::default() }, &settings(), &log)
+        let log = shop(&text.replace("STALE", "UPDATE item SET stock = 8 WHERE token = 1 -> none"));
+        fencing_of_two_jobs(log)
     };
     let all = [
         "1 LOCK 7 / 1 READ 9 / 2 LOCK 7 / 2 WRITE 8 / 1 STALE",
@@ -448,6 +451,22 @@ fn a_pass_counts_a_refused_write_only_after_a_rival_in_the_middle_of_the_job() {
     assert_eq!(counts, [(1, 1, true), (1, 0, false), (0, 0, false)]);
     let rows = all.into_iter().sum::<Fencing>().example.unwrap().rows;
     assert_eq!(rows[4].text, "UPDATE item SET stock = 8 WHERE token = 1 → 0 rows");
+}
+
+#[test]
+fn a_load_of_the_stock_that_finds_its_key_is_no_refused_write_and_a_rate_limit_is_no_lock() {
+    let fencing = |last: &str| {
+        let mut log = commands(&format!(
+            "1 SET rate a NX PX 9 / 1 GET stock -> 9 / 2 SET stock 8 / 2 SET stock 7 XX / 1 {last} -> nil"
+        ));
+        let keys = &mut log.plan.reading.other_keys;
+        keys.data.insert(fencepost_protocols::family_of_key("stock"));
+        keys.marks.insert(fencepost_protocols::family_of_key("rate"));
+        fencing_of_two_jobs(log)
+    };
+    assert_eq!(fencing("SET stock 40 NX").refused, 0);
+    let rows = fencing("SET stock 8 XX").example.unwrap().rows;
+    assert!(rows.iter().all(|it| !it.text.contains("takes")), "{rows:?}");
 }
 
 #[test]
