@@ -55,8 +55,9 @@ pub fn baseline(settings: &Settings, log: &Log) -> Baseline {
     facts.round = longest_rest(&steps[start..]);
     facts.has_sessions |= facts.leader_event.is_some();
     // fencepost does not see a token that goes to the user's database.
-    // A user who accepts two holders relies on one.
-    let has_unseen_token = settings.has_verify && settings.accepts(ViolationKind::TwoHolders);
+    // A user who accepts two holders relies on one. Without lines, no run reports two holders.
+    let has_unseen_token =
+        settings.has_verify && (settings.accepts(ViolationKind::TwoHolders) || log.is_silent());
     let has_token = lock.has_tokens || shop.has_token_on_order || has_unseen_token;
     facts.has.extend(has_token.then_some(Need::Fencing));
     // The cap is above `until_taken` of the longest lease, so it affects only longer leases.

@@ -5,12 +5,14 @@
 
 use std::sync::Arc;
 
-use fencepost_product::Group;
+use fencepost_product::{Group, Need};
 use fencepost_search::Limits;
+use fencepost_search::table::CUT_OFF;
 use fencepost_search::words::result;
 use fencepost_world::judge::Level;
 
 use super::answer::Answer;
+use super::measure::baseline;
 use super::runner::{Judged, RunError, Runner};
 use super::summary::GroupResult;
 use super::verdict::{Scope, verdict};
@@ -32,7 +34,28 @@ pub fn plain(
     }
     let plan = then.with(Faults::InHolds(outages.to_vec()));
     let found = verdict(runner, first, (&Scope::Cases(Vec::new()), limits.clone()), &plan)?;
-    let names = Vec::from_iter(outages.iter().map(|it| format!("`{}`", it.name()))).join(", ");
+    let has_passed = !found.run.findings.has_failed && found.doubts.is_empty();
+    answer = with_outages(answer, found, &Vec::from_iter(outages.iter().map(|it| it.name())));
+    if has_passed && may_repeat_token(runner, first) {
+        let mut limits = limits.clone();
+        limits.sizes.pause = None;
+        let (scope, plan) =
+            (Scope::Cases(vec![CUT_OFF.name]), then.with(Faults::InHolds(Vec::new())));
+        let found = verdict(runner, first, (&scope, limits), &plan)?;
+        answer = with_outages(answer, found, &[CUT_OFF.name]);
+    }
+    Ok(answer)
+}
+
+/// A token lets a program survive a long pause. But a new master can give the token of a paused holder out again.
+fn may_repeat_token(runner: &dyn Runner, first: &Judged) -> bool {
+    let facts = baseline(runner.settings(), &first.log).facts;
+    facts.has(Need::Replicas) && facts.has(Need::Fencing) && !first.log.takes_no_lock()
+}
+
+/// Sets the group of the outages to what these have shown.
+fn with_outages(mut answer: Answer, found: Answer, names: &[&str]) -> Answer {
+    let names = Vec::from_iter(names.iter().map(|it| format!("`{it}`"))).join(", ");
     let (has_failed, level) = found.run.findings.rank();
     match found.doubts.first().filter(|_| !has_failed) {
         Some(doubt) => set_outages(&mut answer, Level::NotJudged, Some(doubt.cause.clone())),
@@ -42,7 +65,7 @@ pub fn plain(
             set_outages(&mut answer, level, cause);
         }
     }
-    Ok(joined(answer, found, &names))
+    joined(answer, found, &names)
 }
 
 fn why_no_outages(runner: &dyn Runner, first: &Judged, so_far: &Answer) -> Option<&'static str> {
