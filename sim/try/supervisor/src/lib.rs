@@ -61,7 +61,7 @@ pub struct Sources {
     pub has_changed_file: bool,
     /// One of these files exists, and a watched program has written in its folder. With hosts, only their programs count.
     pub has_written_file: bool,
-    /// One of them is a file that an earlier watched program has written, or a folder with only changed files.
+    /// One of them is a file that an earlier watched program has changed, or a folder with only changed files.
     pub has_result: bool,
 }
 

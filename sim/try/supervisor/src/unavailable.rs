@@ -110,6 +110,10 @@ impl Supervisor {
         match self.0 {}
     }
 
+    pub fn has_changed_files(&self) -> bool {
+        match self.0 {}
+    }
+
     pub fn watch_sources(&mut self) {}
 
     pub fn sources(&self) -> Option<Sources> {

@@ -30,10 +30,15 @@ pub fn evidence(settings: &Settings, log: &Log) -> Evidence {
     let mut writes = 0;
     let mut meetings = 0;
     let mut last_writers = BTreeMap::new();
+    // A script or a procedure stands for the data that it does not name.
+    let mut last_callers = BTreeMap::new();
     let keys = log.lock_keys();
     let committed = log.traffic.committed().into_iter().map(|it| it.write);
     for exchange in committed.filter(|it| !written_data(&it.request, &keys).is_empty()) {
-        let mut has_met = false;
+        let mut has_met = names_no_data(&exchange.request)
+            && last_callers
+                .insert(exchange.request.action(), exchange.copy)
+                .is_some_and(|it| it != exchange.copy);
         for access in exchange.request.accesses.iter().filter(|it| !keys.contains(&*it.place)) {
             // A new row is one that the other copies have not written.
             // A version in the condition selects no other row.
@@ -209,7 +214,11 @@ pub fn sees_data(log: &Log) -> bool {
 
 /// A service can refuse an order with the status 200, and a worker can find no work.
 fn unwritten(log: &Log, evidence: &Evidence) -> Option<Doubt> {
-    let is_data_seen = sees_data(log) && log.has_whole_traffic();
+    let has_untouched_files = log.host.verify_reads.is_some_and(|it| it.changed_file)
+        && !log.host.has_changed_files
+        && !log.host.verifies_result
+        && log.traffic.unreadable.is_empty();
+    let is_data_seen = (sees_data(log) || has_untouched_files) && log.has_whole_traffic();
     (is_data_seen && evidence.writes == 0 && !log.observations.shop.is_used).then(|| {
         doubt(
             "No copy wrote any data, so `--verify` had nothing to find.",
@@ -233,7 +242,7 @@ fn unsold(log: &Log) -> Option<Doubt> {
 mod tests {
     use super::*;
     use crate::log::{Call, Reads};
-    use crate::testing::{at, settings, shop, with};
+    use crate::testing::{at, commands, settings, shop, with};
 
     const ORDERS: &str =
         "1 WRITE 9 / 1 WRITE 8 / 2 WRITE 7 / 2 UPDATE item SET stock = 1 WHERE id = 2";
@@ -265,6 +274,13 @@ mod tests {
             format!("{:?}", found.requests),
             r#"{"buyer-1": {200: 2}, "buyer-2": {409: 1}}"#
         );
+    }
+
+    #[test]
+    fn copies_meet_in_a_script_that_names_no_key() {
+        let log = commands("1 EVAL sell 0 -> 1 / 1 EVAL sell 0 -> 1 / 2 EVAL sell 0 -> 1");
+        let found = evidence(&settings(), &log);
+        assert_eq!((found.writes, found.meetings), (3, 1));
     }
 
     #[test]
@@ -339,12 +355,15 @@ mod tests {
             hidden(Unreadable::Encrypted).starts_with("fencepost cannot read the requests to `db`")
         );
         assert_eq!(hidden(Unreadable::UnknownProtocol), "");
-        let verified = |text, changed_file| {
+        let verified = |text, changed_file, has_changed_files| {
             causes(&with(shop(text), |it| {
-                it.host.verify_reads = Some(Reads { server: true, changed_file })
+                it.host.verify_reads = Some(Reads { server: true, changed_file });
+                it.host.has_changed_files = has_changed_files;
             }))
         };
-        assert!(verified("1 READ 9", false).starts_with("No copy wrote any data"));
-        assert_eq!([verified("1 READ 9", true), verified(ORDERS, false)], ["", ""]);
+        for reads_file in [false, true] {
+            assert!(verified("1 READ 9", reads_file, false).starts_with("No copy wrote any data"));
+        }
+        assert_eq!([verified("1 READ 9", true, true), verified(ORDERS, false, false)], ["", ""]);
     }
 }

@@ -119,6 +119,8 @@ mod tests {
             (job(), true, "get sold", true),
             (job(), true, "dbsize", true),
             (job(), true, "get left", false),
+            (job(), true, "get sold:old", false),
+            (job(), true, "eval so*", true),
             (job(), true, "get lock", false),
             (with(job(), |it| it.plan.keeps_copies = true), true, "", true),
             (with(job(), |it| it.host.verifies_result = true), false, "", true),

@@ -59,7 +59,7 @@ impl Log {
     /// Whether the copies have data to change, and have not changed any.
     pub fn has_done_nothing(&self) -> bool {
         let sees_all = self.observations.shop.is_used
-            || self.host.verify_reads.is_some() && !self.host.has_written_files;
+            || self.host.verify_reads.is_some() && !self.host.has_changed_files;
         let has_written = || {
             let roles = self.roles();
             self.traffic.committed().iter().any(|it| roles.of(&it.write.request) == Role::Write)

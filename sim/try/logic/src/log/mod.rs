@@ -120,6 +120,8 @@ pub struct Host {
     /// Whether the user's programs have written a file that another run would use too.
     /// Only virtual time shows that.
     pub has_written_files: bool,
+    /// Whether the copies or the load have changed any file.
+    pub has_changed_files: bool,
     /// What `--verify` has read. Only virtual time shows that.
     pub verify_reads: Option<Reads>,
     /// Whether the copies keep some of that in files.
@@ -130,7 +132,8 @@ pub struct Host {
     /// The words of the SQL that `--verify` has sent to real servers, in lower case.
     /// Its tables are among them.
     pub verify_words: BTreeSet<String>,
-    /// The same for its requests to Redis or ZooKeeper. A lock there may have the name of a table.
+    /// The arguments of its requests to Redis or ZooKeeper, in lower case. One that ends with `*` stands for all keys
+    /// that begin so. A lock there may have the name of a table.
     pub verify_keys: BTreeSet<String>,
     /// The result of `--verify` on data that no copy has touched, if it was needed.
     pub untouched: Option<Verification>,

@@ -114,19 +114,22 @@ impl Log {
 
     /// Whether `--verify` names this key of Redis.
     pub fn verifies_key(&self, key: &str) -> bool {
-        !self.host.verify_keys.is_empty() && is_among(key, &self.host.verify_keys)
+        let (key, known) = (key.to_lowercase(), &self.host.verify_keys);
+        let mut starts = known.iter().filter_map(|it| it.strip_suffix('*'));
+        known.contains(&key) || starts.any(|it| key.starts_with(it))
     }
 
     /// Whether `--verify` names the table or the key of a write.
     pub fn is_verified(&self, write: &Exchange) -> bool {
-        let known =
-            if write.is_of_keys() { &self.host.verify_keys } else { &self.host.verify_words };
-        let is_read = |access: &Access| is_among(&access.place, known);
+        let is_read = |access: &Access| match write.is_of_keys() {
+            true => self.verifies_key(&access.place),
+            false => is_among(&access.place, &self.host.verify_words),
+        };
         write.is_of_shop || write.request.accesses.iter().any(|it| it.is_write && is_read(it))
     }
 }
 
-/// Whether each word in the name of a table or a key is one of these.
+/// Whether each word in the name of a table or a path is one of these.
 fn is_among(name: &str, words: &BTreeSet<String>) -> bool {
     let name = name.to_lowercase();
     let mut own =

@@ -37,6 +37,7 @@ mod stepping;
 mod store;
 pub mod supervised;
 mod turns;
+mod verified;
 mod waiting;
 mod wiring;
 pub mod world;

@@ -25,6 +25,7 @@ use super::needs::Application;
 use super::ports::{self, Ports};
 use super::relay::Relay;
 use super::supervised::Supervised;
+use super::verified::{keys_in_commands, words_of};
 use crate::error::TrialError;
 use crate::servers::data::{Data, Prepared};
 use crate::servers::definition::Definition;
@@ -232,13 +233,12 @@ impl<'s> Servers<'s> {
         self.controls().for_each(Control::keep_all_requests);
     }
 
-    /// Returns the words of these requests, in lower case.
-    /// The first set has those of commands to Redis.
+    /// Returns the keys of Redis that these requests name, and the words of all other requests.
     pub fn take_words(&self) -> [BTreeSet<String>; 2] {
         let requests = self.controls().flat_map(Control::take_requests);
         let (of_redis, others): (Vec<_>, Vec<_>) =
             requests.partition(|it| it.starts_with(b"*") && it.ends_with(b"\r\n"));
-        [of_redis, others].map(|it| words_of(&it.join(&b' ')))
+        [keys_in_commands(&of_redis.concat()).collect(), words_of(&others.join(&b' '))]
     }
 
     /// Fails if a server has refused a login that it will accept in the next run.
@@ -371,10 +371,4 @@ impl Server<'_> {
             if status.success() { ". Its command has to stay in the foreground" } else { "" };
         Err(failure(self.definition, &format!("{}{hint}", ended_with(status)), process))
     }
-}
-
-/// Returns the words of a request in lower case.
-pub fn words_of(bytes: &[u8]) -> BTreeSet<String> {
-    let text = String::from_utf8_lossy(bytes).to_lowercase();
-    text.split(|c: char| !c.is_alphanumeric() && c != '_').map(str::to_owned).collect()
 }

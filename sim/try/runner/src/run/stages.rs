@@ -8,7 +8,6 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use fencepost_check::parts::facts;
-use fencepost_core::message::Message;
 use fencepost_search::Phase;
 use fencepost_try_logic::log::{End, Host, Log, Reads, Traffic, Verification};
 use fencepost_try_logic::plan::Plan;
@@ -20,13 +19,13 @@ use super::environment::own_servers;
 use super::harness::{Harness, RunClock};
 use super::hooks::{Hook, Logged, PATIENCE};
 use super::needs::Application;
-use super::servers::{SETTLES, words_of};
+use super::servers::SETTLES;
+use super::verified::keys_in;
 use super::waiting::POLL_INTERVAL;
 use crate::error::TrialError;
 use crate::readable::readable;
 use crate::record::faults;
 use crate::record::refusals::{USE_REAL_REDIS, refusal};
-use crate::record::traffic::Reader;
 
 /// The last requests of the setup have reached the servers and their replicas within this time.
 const ARRIVAL: Duration = Duration::from_millis(10);
@@ -203,8 +202,10 @@ impl<'t> Stages<'t> {
         let [verify_keys, verify_words] =
             self.harness.databases.as_ref().map(|it| it.take_words()).unwrap_or_default();
         let has_written_files = supervised.supervisor().has_written_files();
+        let has_changed_files = supervised.supervisor().has_changed_files();
         Host {
             has_written_files,
+            has_changed_files,
             verifies_file: sources
                 .is_some_and(|it| it.has_written_file || it.has_result && !it.has_peer),
             verifies_result: sources.is_some_and(|it| it.has_result),
@@ -363,17 +364,7 @@ impl Outside for Stages<'_> {
             .filter(|it| self.run.is_some() && Some(it.node) == self.harness.copies.hooks_node)
         {
             let Event::Sent(id) = record.event else { continue };
-            match &history.message(id).message {
-                Message::Redis(words) => {
-                    self.verify_keys.extend(words.iter().flat_map(|it| words_of(it)))
-                }
-                packet @ Message::ZooKeeper(_) => {
-                    let requests = Reader::default().requests_in(packet);
-                    self.verify_keys
-                        .extend(requests.iter().flat_map(|it| words_of(it.text.as_bytes())));
-                }
-                _ => {}
-            }
+            self.verify_keys.extend(keys_in(&history.message(id).message));
         }
         if let Some(error) = self.refusal(history, records) {
             let problem = format!("needs more than the model has ({error}). {USE_REAL_REDIS}");

@@ -1,8 +1,9 @@
 //! Notices whether programs keep anything in files. Two runs of such programs would disturb each other.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::time::SystemTime;
 
 use super::Call;
 use crate::linux::Supervisor;
@@ -12,8 +13,31 @@ pub struct Writes {
     first: usize,
     /// How often the programs have opened each file for writing.
     opened: BTreeMap<PathBuf, u32>,
-    /// These files in their true folders, each with its writer.
-    files: BTreeSet<(PathBuf, usize)>,
+    /// These files in their true folders, each with its writer, and as that writer has found it.
+    files: BTreeMap<(PathBuf, usize), Stamp>,
+}
+
+/// The time of a file's last change. `None` if it is missing or empty.
+type Stamp = Option<SystemTime>;
+
+fn stamp(file: &Path) -> Stamp {
+    fs::metadata(file).ok().filter(|it| it.len() > 0)?.modified().ok()
+}
+
+impl Writes {
+    /// Returns each file that its writer has changed or removed, with that writer.
+    ///
+    /// SQLite opens its database for writing even to read it, and its readers update the index of its log.
+    fn changed(&self) -> impl Iterator<Item = &(PathBuf, usize)> {
+        let has_changed = |file: &Path, before: Stamp| {
+            let name = file.as_os_str().as_encoded_bytes();
+            let is_of_sqlite = [&b"-wal"[..], b"-journal"].iter().any(|it| name.ends_with(it));
+            // An empty file can be data, as a ticket or a mark is.
+            let is_new_or_gone = before.is_none() && !is_of_sqlite;
+            !name.ends_with(b"-shm") && (is_new_or_gone || stamp(file) != before)
+        };
+        self.files.iter().filter(move |(it, before)| has_changed(&it.0, **before)).map(|it| it.0)
+    }
 }
 
 impl Supervisor {
@@ -22,7 +46,7 @@ impl Supervisor {
         self.writes = Some(Writes {
             first: self.programs.len(),
             opened: BTreeMap::new(),
-            files: BTreeSet::new(),
+            files: BTreeMap::new(),
         });
     }
 
@@ -32,31 +56,30 @@ impl Supervisor {
         all.any(|(path, count)| !path.is_dir() && (*count > 1 || path.exists()))
     }
 
+    /// A file that they have only opened for writing does not count.
+    pub fn has_changed_files(&self) -> bool {
+        self.writes.iter().flat_map(Writes::changed).next().is_some()
+    }
+
     /// See [`Sources::has_written_file`](crate::Sources::has_written_file). A file may have had another name while it was written.
     pub(super) fn has_written_beside(&self, file: &Path) -> bool {
         let (folder, has_hosts) =
             (folder_of(file), self.programs.iter().any(|it| it.host.is_some()));
-        let mut all = self.writes.iter().flat_map(|it| &it.files);
+        let mut all = self.writes.iter().flat_map(|it| it.files.keys());
         all.any(|(own, writer)| {
             own.parent() == folder.as_deref() && self.programs[*writer].host.is_some() == has_hosts
         })
     }
 
-    /// Whether a program before the one with this number has written a file, maybe under another name.
+    /// Whether a program before the one with this number has changed a file, maybe under another name.
     pub(super) fn was_written_before(&self, program: usize, file: &Path) -> bool {
         let Some(file) = fs::canonicalize(file).ok().filter(|it| it.is_file()) else {
             return false;
         };
-        let all = self.writes.iter().flat_map(|it| &it.files).filter(|it| it.1 < program);
+        let all = self.writes.iter().flat_map(Writes::changed).filter(|it| it.1 < program);
         let (kept, gone): (Vec<_>, Vec<_>) = all.map(|it| &it.0).partition(|it| it.exists());
-        // SQLite removes its journal, whose name begins with that of its database.
-        let is_journal = |it: &Path| {
-            let name = it.as_os_str().as_encoded_bytes();
-            kept.iter().any(|own| name.starts_with(own.as_os_str().as_encoded_bytes()))
-        };
-        let may_be_renamed = |it: &&PathBuf| {
-            (it.parent() == file.parent() || it.file_name() == file.file_name()) && !is_journal(it)
-        };
+        let may_be_renamed =
+            |it: &&PathBuf| it.parent() == file.parent() || it.file_name() == file.file_name();
         kept.iter().any(|it| fs::canonicalize(it).is_ok_and(|it| it == file))
             || gone.iter().any(may_be_renamed)
     }
@@ -72,8 +95,10 @@ impl Supervisor {
                 != libc::O_RDONLY
             && let Some((folder, path)) = call.file(index)
         {
-            let file = folder_of(&folder.join(&path)).zip(path.file_name());
-            writes.files.extend(file.map(|(folder, name)| (folder.join(name), call.program.0)));
+            if let Some((folder, name)) = folder_of(&folder.join(&path)).zip(path.file_name()) {
+                let file = (folder.join(name), call.program.0);
+                writes.files.entry(file).or_insert_with_key(|it| stamp(&it.0));
+            }
             *writes
                 .opened
                 .entry(fs::read_link(folder).unwrap_or_default().join(path))
