@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use super::kernel::Kernel;
 use super::network::Network;
+use super::recycled::MAX_SPARE_BYTES;
 
 /// How many events lie between two looks at the memory.
 const MEMORY_INTERVAL: u64 = 64;
@@ -154,18 +155,21 @@ fn taken(kernel: &Kernel, network: &Network) -> u64 {
 /// Makes sure that a large list has room for some thousand more items. Returns false if there is no memory for them.
 ///
 /// A list that grows is copied, and takes its memory twice meanwhile. So it grows for the last time while it is small
-/// beside the `limit` of the run's memory.
+/// beside the `limit` of the run's memory, and as soon as it is too large to be kept for the next run.
 pub(super) fn has_room<T>(list: &mut Vec<T>, limit: u64) -> bool {
     /// More than [`MEMORY_INTERVAL`] events add to a list.
     const ROOM: usize = 4096;
     const LARGE: usize = 1 << 15;
+    /// A history has two long lists, and each may have room for twice its length.
+    const MOST_COPIED_BYTES: usize = MAX_SPARE_BYTES / 4;
     /// Windows and WebAssembly take memory as soon as it is reserved.
     const IS_RESERVING_FREE: bool = cfg!(all(unix, target_pointer_width = "64"));
     if list.len() < LARGE || list.capacity() - list.len() >= ROOM {
         return true;
     }
     let most = usize::try_from(limit).unwrap_or(usize::MAX) / size_of::<T>();
-    let is_last = IS_RESERVING_FREE && list.len() > most / 64;
+    let is_last =
+        IS_RESERVING_FREE && list.len() > (most / 64).min(MOST_COPIED_BYTES / size_of::<T>());
     is_last && list.try_reserve(most.saturating_sub(list.len()) + ROOM).is_ok()
         || list.try_reserve(ROOM).is_ok()
 }
@@ -175,14 +179,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn no_list_is_copied_that_has_a_thirtieth_of_the_limit() {
-        const LIMIT: usize = 32 << 20;
-        let mut list = Vec::new();
-        while list.len() * size_of::<u64>() < LIMIT {
-            let capacity = list.capacity();
-            assert!(has_room(&mut list, LIMIT as u64));
-            list.extend([0_u64; 1_000]);
-            assert!(list.capacity() == capacity || capacity * size_of::<u64>() < LIMIT / 30);
+    fn no_list_is_copied_that_has_a_thirtieth_of_the_limit_or_is_too_large_for_the_next_run() {
+        const BYTES: usize = 32 << 20;
+        for (limit, most_copied) in [(BYTES, BYTES / 30), (2 << 30, MAX_SPARE_BYTES / 2)] {
+            let mut list = Vec::new();
+            while list.len() * size_of::<u64>() < BYTES {
+                let capacity = list.capacity();
+                assert!(has_room(&mut list, limit as u64));
+                list.extend([0_u64; 1_000]);
+                assert!(list.capacity() == capacity || capacity * size_of::<u64>() < most_copied);
+            }
         }
     }
 }

@@ -12,7 +12,7 @@ use super::limits::has_room;
 
 /// How much memory a thread keeps for its next run, at most. Larger histories are single ones,
 /// not a hunt's.
-const MAX_SPARE_BYTES: usize = 16 * 1024 * 1024;
+pub const MAX_SPARE_BYTES: usize = 16 * 1024 * 1024;
 
 /// The lists of a history, each in order.
 #[derive(Clone, Debug, Default)]
