@@ -839,3 +839,18 @@ fn a_deduction_without_an_order_has_the_fault_that_lost_the_order() {
         ],
     );
 }
+
+#[test]
+fn a_release_on_independent_servers_is_no_failed_attempt() {
+    let rest = r#"shop = { stock = 1000, buyers = 3, work = "300ms..1500ms" }
+random_faults = { max = 4, focused = true }"#;
+    says(
+        &sale(
+            724_013,
+            r#""redis-independent", version = "redis-8.4""#,
+            r#""redisson-multi""#,
+            rest,
+        ),
+        &["buyer-3 releases the lock.", "!buyer-3 gets only"],
+    );
+}

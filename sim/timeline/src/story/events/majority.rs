@@ -24,7 +24,8 @@ impl Teller<'_, '_> {
         if !is_held || !machines.ranks.is_empty() {
             return;
         }
-        let grant = machines.grants(self.record.node).into_iter().find(|it| it.said == self.id);
+        // A release can change the key too: Redisson counts its holds down before it deletes it.
+        let grant = machines.grants(self.record.node).into_iter().find(|it| it.granted == self.id);
         let client = grant.and_then(|it| machines.state.owners.owner(&it));
         let Some(client) =
             client.filter(|it| !self.believes(*it) && self.focus.turn(*it, self.id).is_some())
