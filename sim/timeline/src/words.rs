@@ -6,9 +6,12 @@ use std::time::Duration;
 
 use fencepost_faults::{Action, Fault, HOLDER, REQUESTER, REST};
 
+use crate::describe::LATE;
+use crate::explain::rounded;
 use crate::judge::{Books, ViolationKind};
-use crate::world::SimTime;
+use crate::world::history::{Event, History, Record};
 pub use crate::world::words::count;
+use crate::world::{FaultOutcome, SimTime};
 
 /// Says what [`Waits::idle`](crate::judge::Waits::idle) measures. `None` for less than a second:
 /// every lock needs some time to go from one client to the next.
@@ -65,6 +68,45 @@ pub fn clause(fault: &Fault) -> String {
     let (one, other) = action.sides();
     let other = if other.is_empty() { "all other nodes".to_owned() } else { list(other) };
     action.clause(&list(one), &other, &lasting, spaced)
+}
+
+/// The same for a step. It also says by how much messages or a disk are slow, which explains a timeout.
+pub(crate) fn with_size(fault: &Fault) -> String {
+    match &fault.action {
+        Action::Delay { groups, by } => {
+            let lasting =
+                fault.length.map(|it| format!("for {}, ", spaced(it))).unwrap_or_default();
+            let other = match groups.other.is_empty() {
+                true => "all other nodes".to_owned(),
+                false => list(&groups.other),
+            };
+            let (one, by) = (list(&groups.one), spaced(*by));
+            format!("{lasting}messages between {one} and {other} take {by} longer")
+        }
+        Action::SlowDisk { by, .. } => {
+            format!("{}: an fsync takes {} longer", clause(fault), spaced(*by))
+        }
+        _ => clause(fault),
+    }
+}
+
+/// Returns a fault with the length that the run has felt. A message is held back until the end of its fault, so one that
+/// is sent long after the begin waits for less.
+pub fn as_it_struck(history: &History, outcome: &FaultOutcome) -> Fault {
+    let fault = &outcome.fault;
+    let is_its_message = |record: &&Record| {
+        let Event::Held(message) = record.event else { return false };
+        let sent = history.message(message);
+        outcome.began_at <= Some(record.at)
+            && fault.action.nodes() == [sent.from, sent.to].map(|it| history.name(it))
+    };
+    let shorter = || {
+        let end =
+            outcome.over_at().filter(|_| matches!(fault.action, Action::HoldMessage { .. }))?;
+        let delay = end.checked_sub(history.records().iter().find(is_its_message)?.at.elapsed())?;
+        (delay + LATE < fault.length?).then(|| rounded(delay))
+    };
+    Fault { length: shorter().or(fault.length), ..fault.clone() }
 }
 
 /// Formats a duration with a space before its unit: `15 s`, `1.5 s`, `200 ms`.

@@ -34,9 +34,10 @@ fn of_kind(kind: ViolationKind, outcome: &Outcome) -> String {
         ViolationKind::StaleWrite if books.redis.is_some() => {
             "a write of an earlier holder".to_owned()
         }
-        ViolationKind::Oversell if sells_twice_within_stock(books) => {
-            format!("{} sold twice", words::count(books.oversold(), "item", "items"))
-        }
+        ViolationKind::Oversell if sells_twice_within_stock(books) => match books.oversold() {
+            1 => "1 item sold twice".to_owned(),
+            orders => format!("{orders} orders for an item that another order has"),
+        },
         ViolationKind::TwoHolders if verdict.max_holders > 2 => {
             format!("{} holders of one lock", verdict.max_holders)
         }

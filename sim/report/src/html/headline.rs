@@ -121,9 +121,11 @@ pub fn effect(kind: ViolationKind, verdict: &Verdict, stuck_until: Option<SimTim
         ViolationKind::StuckLock if stuck_until.is_some() => {
             format!("the lock is stuck until {}", stuck_until.unwrap_or_default())
         }
-        ViolationKind::Oversell if sells_twice_within_stock(books) => {
-            format!("{} sold twice", words::count(books.oversold(), "item is", "items are"))
-        }
+        // The books count orders, and several of them can have the same item.
+        ViolationKind::Oversell if sells_twice_within_stock(books) => match books.oversold() {
+            1 => "1 item is sold twice".to_owned(),
+            orders => format!("{orders} orders get an item that another order has"),
+        },
         ViolationKind::Oversell if books.initial == 1 && books.sold == 2 => {
             "the only item is sold twice".to_owned()
         }
@@ -159,7 +161,8 @@ pub fn faults(outcome: &Outcome, bystanders: &[FaultId]) -> Option<String> {
         (0..).map(FaultId).zip(&outcome.run.faults).filter(|it| !bystanders.contains(&it.0));
     let struck = causes.map(|it| it.1).filter(|one| one.fired);
     let struck = struck.filter(|one| one.began_at.is_some_and(in_time));
-    let clauses: Vec<String> = struck.map(|one| clause(&one.fault)).collect();
+    let clauses: Vec<String> =
+        struck.map(|one| clause(&words::as_it_struck(&outcome.run.history, one))).collect();
     match clauses.len() {
         0 => None,
         number if number > MOST_FAULTS => Some(format!("{number} faults hit the system")),
@@ -238,6 +241,39 @@ mod tests {
         assert_eq!(level, Level::NotJudged);
         assert!(said.starts_with("Nothing is sold, and the store refuses "), "{said}");
         assert!(!said.contains("goes wrong") && !said.contains("late"), "{said}");
+    }
+
+    fn of_file(file: &str) -> (Scenario, Outcome) {
+        let scenario = Scenario::from_toml("file", file).unwrap();
+        let outcome = scenario.run(scenario.seed).unwrap();
+        (scenario, outcome)
+    }
+
+    #[test]
+    fn a_message_is_held_back_only_for_the_rest_of_its_fault() {
+        let (scenario, outcome) = of_file(
+            "lock = { recipe = 'set-nx', ttl = '10s' }
+             backend = { kind = 'redis' }
+             shop = { hold = '4s', rivals_after = '1s' }
+             faults = [{ kind = 'hold-message', at = '0s', for = '15s', from = 'buyer-1', to = 'store', message = 'write' }]",
+        );
+        let said = headline(&scenario, &outcome);
+        assert!(said.contains("is held back for 11 s,"), "{said}");
+    }
+
+    #[test]
+    fn three_orders_of_one_item_are_not_two_items() {
+        let (scenario, outcome) = of_file(
+            "duration = '1500ms'
+             lock = { recipe = 'none', stock_in = 'redis' }
+             backend = { kind = 'redis' }
+             shop = { stock = 9, buyers = 3, hold = '1s' }",
+        );
+        assert_eq!(outcome.verdict.books.sold, 3);
+        let said = headline(&scenario, &outcome);
+        assert!(said.starts_with("2 orders get an item that another order has"), "{said}");
+        let claim = crate::html::claim(&outcome);
+        assert!(claim.contains("2 orders for an item that another order has"), "{claim}");
     }
 
     #[test]

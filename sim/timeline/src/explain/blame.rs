@@ -10,7 +10,7 @@ use fencepost_faults::{Action, FaultClass};
 use super::Run;
 use super::exchanges::Exchange;
 use crate::describe::joins;
-use crate::words::spaced;
+use crate::words::{as_it_struck, spaced};
 use crate::world::history::{Envelope, Event, FaultId, RecordId};
 use crate::world::{FaultOutcome, SimTime};
 
@@ -116,7 +116,7 @@ impl<'r> Run<'r> {
 
     /// Names a fault with its size: `a partition of 40 s`. Its time tells it from others of its kind.
     pub fn noun(&self, id: FaultId) -> String {
-        let fault = &self.fault(id).fault;
+        let fault = as_it_struck(self.history, self.fault(id));
         let length = fault.length.map(spaced);
         let of = length.as_ref().map_or(" without an end".to_owned(), |it| format!(" of {it}"));
         let lasting = format!(" for {}", length.as_deref().unwrap_or("good"));
@@ -130,10 +130,7 @@ impl<'r> Run<'r> {
             Action::Partition(_) => format!("a partition{of}"),
             Action::OneWayPartition(_) => format!("a one-way partition{of}"),
             Action::Delay { by, .. } => format!("a network delay of {}", spaced(*by)),
-            Action::HoldMessage { .. } => match self.shorter_delay(id) {
-                Some(delay) => format!("a message delay of {}", spaced(super::rounded(delay))),
-                None => format!("a message delay{of}"),
-            },
+            Action::HoldMessage { .. } => format!("a message delay{of}"),
             Action::DropConnection(_) => "a broken connection".to_owned(),
             Action::ClockJump { node, by_nanos } => {
                 let way = if *by_nanos < 0 { "back" } else { "forward" };
@@ -148,13 +145,6 @@ impl<'r> Run<'r> {
             Action::Failover { .. } => "a planned failover".to_owned(),
         };
         noun + &self.when(id)
-    }
-
-    /// A fault holds messages back until its end, so one that is sent long after its begin waits for less than its length.
-    fn shorter_delay(&self, id: FaultId) -> Option<Duration> {
-        let (fault, step) = (self.fault(id), self.steps.iter().find(|it| it.fault == Some(id))?);
-        let delay = fault.over_at()?.checked_sub(step.at.elapsed())?;
-        (delay + super::LATE < fault.fault.length?).then_some(delay)
     }
 
     fn when(&self, id: FaultId) -> String {

@@ -388,7 +388,7 @@ fn is_late(history: &History, earlier: RecordId, later: RecordId) -> bool {
 }
 
 /// Rounds to a tenth of a second, and a shorter time to a millisecond, unless that leaves nothing.
-fn rounded(time: Duration) -> Duration {
+pub(crate) fn rounded(time: Duration) -> Duration {
     let unit = match time.as_millis() {
         0 => 1,
         1..1_000 => 1_000,

@@ -15,7 +15,8 @@ pub struct Struck {
 }
 
 pub fn of(step: &Step, outcome: &Outcome) -> Option<Struck> {
-    let fault = &outcome.run.faults.get(step.fault?.0 as usize)?.fault;
+    let struck = outcome.run.faults.get(step.fault?.0 as usize)?;
+    let fault = &words::as_it_struck(&outcome.run.history, struck);
     let (one, other) = fault.action.sides();
     let (own, other) =
         if (1..one.len()).contains(&other.len()) { (other, one) } else { (one, other) };

@@ -6,7 +6,7 @@ use fencepost_faults::{Action, FaultClass};
 use super::super::focus::has_fired;
 use super::{Fate, Need, Spot, Teller, Tone, arrow};
 use crate::describe::View as _;
-use crate::words::{clause, list, spaced};
+use crate::words::{list, spaced, with_size};
 use crate::world::FaultOutcome;
 use crate::world::history::{Event, FaultId, MessageId, RecordId};
 
@@ -94,23 +94,7 @@ impl Teller<'_, '_> {
                     side(&groups.other)
                 )
             }
-            (Action::Delay { groups, by }, length) => {
-                let lasting = length.map(|it| format!("for {}, ", spaced(it))).unwrap_or_default();
-                let other = if groups.other.is_empty() {
-                    "all other nodes".to_owned()
-                } else {
-                    list(&groups.other)
-                };
-                format!(
-                    "{lasting}messages between {} and {other} take {} longer",
-                    list(&groups.one),
-                    spaced(*by)
-                )
-            }
-            (Action::SlowDisk { by, .. }, _) => {
-                format!("{}: an fsync takes {} longer", clause(fault), spaced(*by))
-            }
-            _ => clause(fault),
+            _ => with_size(fault),
         };
         self.faults.push((id, self.id));
         let about = Vec::from_iter(self.sides(id).concat().into_iter().map(|it| self.spot(it)));
