@@ -446,3 +446,29 @@ fn a_key_that_each_try_gives_back_is_not_why_the_lock_is_stuck() {
         &["!until that lease runs out"],
     );
 }
+
+fn under_sentinels(seed: u64) -> Scenario {
+    drawn(
+        seed,
+        [
+            "kind = 'redis-sentinel', down_after = '1s', failover_timeout = '3s', replicas = 1",
+            "recipe = 'set-nx', ttl = '4s'",
+            "stock = 200, buyers = 3, hold = '1s..2s'",
+            "max = 6, on = 'servers', kinds = ['failover', 'partition', 'pause']",
+        ],
+    )
+}
+
+#[test]
+fn a_master_that_the_sentinels_choose_again_replaces_the_other_one() {
+    says(
+        &under_sentinels(800_084),
+        &[
+            "sentinel-2 chooses redis-1 as the new master. It is a master already",
+            "buyer-1 gets the lock from the old master redis-2.",
+            "buyer-2 gets the lock from the master redis-1,",
+            "at 2.215s led to the promotion of redis-2, and a planned failover at 11.185s led to the promotion of redis-1.",
+            "!timing only",
+        ],
+    );
+}

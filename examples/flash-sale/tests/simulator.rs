@@ -358,3 +358,11 @@ fn a_pause_that_meets_nothing_has_no_waking() {
     let text = report::explain(&sale, &sale.run(0).unwrap());
     assert!(!text.contains("stops for") && !text.contains("wakes up"), "{text}");
 }
+
+#[test]
+fn a_story_says_how_much_longer_slow_messages_take() {
+    let delay = Fault::delay(Who::Node("store"), 2 * SECOND).at(When::Start).lasting(5 * SECOND);
+    let sale = on_one_redis().with_faults([delay]);
+    let text = report::explain(&sale, &sale.run(0).unwrap());
+    assert!(text.contains("take 2 s longer"), "{text}");
+}

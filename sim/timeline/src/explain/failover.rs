@@ -33,7 +33,18 @@ impl<'r> Run<'r> {
         }
         let all =
             std::iter::successors(ends[1], |it| self.promotion_of(it.predecessor?, it.record));
-        all.take_while(|it| ends[0].map(|it| it.record) < Some(it.record)).collect()
+        let mut between: Vec<&Promotion> = Vec::new();
+        for promotion in all {
+            // A master that is chosen again has a rival only through the promotion that had replaced it.
+            let has_made_two = between
+                .last()
+                .is_some_and(|next| next.was_master && promotion.predecessor == Some(next.heir));
+            if Some(promotion.record) <= ends[0].map(|it| it.record) && !has_made_two {
+                break;
+            }
+            between.push(promotion);
+        }
+        between
     }
 
     /// Returns a further sentence if the old master has made one of two grants after the faults of the failover had begun.
@@ -223,7 +234,9 @@ impl<'r> Run<'r> {
     fn planned_failover(&self, promotion: &Promotion, is_master_up: bool) -> Option<FaultId> {
         let record = self.history.record(promotion.record)?;
         let sender = self.history.brought_by(record).map(|it| self.history.message(it).from);
-        let (node, start, patience) = match sender.filter(|it| self.roles.watchers.contains(it)) {
+        let promoter =
+            sender.into_iter().chain([record.node]).find(|it| self.roles.watchers.contains(it));
+        let (node, start, patience) = match promoter {
             Some(sentinel) => {
                 let tries = self.sentinel_events("+try-failover", promotion.record);
                 (sentinel, tries.filter(|it| it.0 == sentinel).last()?.1, LATE)

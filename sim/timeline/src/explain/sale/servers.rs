@@ -9,7 +9,8 @@ use super::calls::Call;
 use crate::scenario::Outcome;
 use crate::story::machines::Rank;
 use crate::story::steps::{Need, Spot, Tone};
-use crate::words::clause;
+use crate::story::succession::{choice_in_words, chosen_again};
+use crate::words::with_size;
 use crate::world::Role;
 use crate::world::history::{Event, FaultId, Record, RecordId};
 
@@ -24,6 +25,7 @@ pub fn lines(outcome: &Outcome, opens: RecordId, shown: &[&Call]) -> Vec<Line> {
     };
     let nodes = (0..history.nodes.len() as u16).map(NodeId);
     let mut masters = Vec::from_iter(nodes.filter(|it| history.role(*it) == Some(Role::Server)));
+    let choices = chosen_again(history);
     let (mut lines, mut holding) = (Vec::new(), Vec::new());
     for (id, record) in (0..).map(RecordId).zip(history.records()).skip(opens.0 as usize) {
         let (node, name) = (record.node, history.name(record.node));
@@ -39,9 +41,12 @@ pub fn lines(outcome: &Outcome, opens: RecordId, shown: &[&Call]) -> Vec<Line> {
                 fault = Some(began);
                 match &it.start {
                     Start::When(trigger) if trigger.event == UNREPLICATED_DEDUCTION => {
-                        format!("{}, before the master has replicated its last write", clause(it))
+                        format!(
+                            "{}, before the master has replicated its last write",
+                            with_size(it)
+                        )
                     }
-                    _ => clause(it),
+                    _ => with_size(it),
                 }
             }
             (Event::Held(message), _) => {
@@ -65,6 +70,10 @@ pub fn lines(outcome: &Outcome, opens: RecordId, shown: &[&Call]) -> Vec<Line> {
             (_, Some(Note::Promoted)) => {
                 masters.push(node);
                 format!("{name} is promoted to master")
+            }
+            (_, Some(Note::Sentinel { .. })) => {
+                let Some(heir) = choices.get(&id) else { continue };
+                choice_in_words(name, history.name(*heir))
             }
             (_, Some(Note::ReplicaOf { master })) if masters.contains(&node) => {
                 masters.retain(|it| *it != node);

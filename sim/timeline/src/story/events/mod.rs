@@ -126,6 +126,7 @@ impl<'o> Teller<'_, 'o> {
                 self.of_majority(note);
                 self.of_server(note);
                 self.of_sentinel(note);
+                self.choice_of_master();
                 self.of_queue(note);
                 self.of_client(note);
                 self.of_store(note, highest);
@@ -142,6 +143,7 @@ impl<'o> Teller<'_, 'o> {
                 if Rank::after(note) == Some(Rank::Master) {
                     self.promotion(None, false);
                 }
+                self.choice_of_master();
                 self.of_reload(note);
             }
             _ => {

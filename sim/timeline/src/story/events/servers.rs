@@ -6,7 +6,8 @@ use fencepost_core::note::Note;
 
 use super::super::focus::{is_taken_over, release_of};
 use super::super::machines::Rank;
-use super::{Fate, Need, Spot, Teller, Tone, arrow, arrows_to};
+use super::super::succession::choice_in_words;
+use super::{Fate, Need, Spot, Step, Teller, Tone, arrow, arrows_to};
 use crate::describe::View as _;
 use crate::judge::holds;
 use crate::words;
@@ -171,13 +172,26 @@ impl Teller<'_, '_> {
         let sentinel =
             state.brought_by(self.record).map(|it| it.from).filter(|it| state.is_watcher(*it));
         let by = sentinel.map(|it| format!(" by {}", self.name(it))).unwrap_or_default();
+        let step = self.add_promotion(&format!("{name} is promoted to master{by}{knows}"));
+        step.arrows = arrows_to(server, sentinel.as_slice(), "promote", Fate::Arrives);
+    }
+
+    /// A Sentinel ends a failover whose heir was a master already.
+    pub(super) fn choice_of_master(&mut self) {
+        let Some(heir) = self.machines.succession.chosen_at(self.id) else { return };
+        let text = choice_in_words(self.name(self.record.node), self.name(heir));
+        self.add_promotion(&text).about.push(Spot::Node(heir));
+    }
+
+    fn add_promotion(&mut self, text: &str) -> &mut Step {
+        let state = &self.machines.state;
         let need = if self.id < self.first { Need::Aside } else { Need::Cause };
         let is_server = |it: &NodeId| state.roles.servers.contains(it) || state.is_watcher(*it);
         let faults = self.faults_so_far(&|sides| sides.iter().all(|it| it.iter().any(is_server)));
         self.promotions.push(self.id);
-        let step = self.add(need, &format!("{name} is promoted to master{by}{knows}"));
+        let step = self.add(need, text);
         step.rests_on = faults;
-        step.arrows = arrows_to(server, sentinel.as_slice(), "promote", Fate::Arrives);
+        step
     }
 
     /// An old master learns of the new one. Its clients move there.
