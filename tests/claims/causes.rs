@@ -472,3 +472,19 @@ fn a_master_that_the_sentinels_choose_again_replaces_the_other_one() {
         ],
     );
 }
+
+#[test]
+fn an_old_answer_of_a_sentinel_is_no_agreement() {
+    // These answers are about redis-1, the previous master.
+    says(
+        &under_sentinels(802_516),
+        &["sentinel-2 pings redis-2 in vain, and counts 3 of 3", "the true count is 1."],
+    );
+    says(
+        &under_sentinels(802_628),
+        &[
+            "counts 3 of 3 Sentinels that find it down. That includes old answers: the true count is 1.",
+            "!agree that",
+        ],
+    );
+}

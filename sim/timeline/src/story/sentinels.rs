@@ -2,10 +2,13 @@
 
 use fencepost_core::lean::VecMap;
 use fencepost_core::machine::NodeId;
+use fencepost_redis::model::address;
 
 #[derive(Clone, Copy, Default)]
 pub struct Opinion {
     pub is_master_down: bool,
+    /// The master that this is about. A Sentinel that has missed a failover still watches the previous one.
+    pub master: Option<NodeId>,
     /// The Sentinel that it wants to lead the failover.
     pub vote: Option<NodeId>,
     pub has_switched: bool,
@@ -25,7 +28,7 @@ impl Sentinels {
         match event {
             "+monitor" => *opinion = Opinion::default(),
             "+sdown" | "-sdown" if detail.starts_with("master") => {
-                opinion.is_master_down = event == "+sdown";
+                (opinion.is_master_down, opinion.master) = (event == "+sdown", master_in(detail));
                 opinion.vote = opinion.vote.filter(|_| opinion.is_master_down);
             }
             "+new-epoch" => opinion.vote = None,
@@ -44,4 +47,10 @@ impl Sentinels {
     pub fn with(&self, is_meant: impl Fn(&Opinion) -> bool) -> Vec<NodeId> {
         self.opinions.iter().filter(|it| is_meant(it.1)).map(|it| *it.0).collect()
     }
+}
+
+/// Reads the server in an event such as `master mymaster 10.0.0.2 6379`.
+pub fn master_in(detail: &str) -> Option<NodeId> {
+    let mut words = detail.strip_prefix("master ")?.split(' ').skip(1);
+    address::node(words.next()?.as_bytes(), words.next()?.as_bytes())
 }

@@ -1,9 +1,8 @@
 //! The steps of the Sentinels: they agree that the master is down, and elect one of them to replace it.
 
-use fencepost_core::machine::NodeId;
 use fencepost_core::note::Note;
 
-use super::super::machines::Rank;
+use super::super::sentinels::master_in;
 use super::{Fate, Need, Spot, Teller, arrows_to};
 
 impl Teller<'_, '_> {
@@ -14,22 +13,26 @@ impl Teller<'_, '_> {
         let (members, text, arrows) = match *event {
             // The other Sentinels follow, also after the vote.
             "+odown" if machines.sentinels.with(|it| it.vote.is_some()).is_empty() => {
-                let is_master = |it: &&NodeId| {
-                    machines.rank(**it) == Some(Rank::Master) && !machines.is_replaced(**it)
-                };
-                let Some(master) = machines.state.roles.servers.iter().find(is_master) else {
-                    return;
-                };
-                let agreeing = machines.sentinels.with(|it| it.is_master_down);
-                // A Sentinel also counts the answers that it has got about the master before this one.
-                let counted = detail
+                let master = master_in(detail).filter(|it| !machines.is_replaced(*it));
+                let Some(master) = master else { return };
+                let agreeing =
+                    machines.sentinels.with(|it| it.is_master_down && it.master == Some(master));
+                let counted: Option<usize> = detail
                     .split_once("#quorum ")
                     .and_then(|it| it.1.split('/').next()?.parse().ok());
-                let (name, some) = (self.name(*master), agreeing.len().max(counted.unwrap_or(0)));
-                let text = format!(
-                    "the Sentinels ping {name} in vain, and {some} of {all} agree that it is down"
-                );
-                let pings = arrows_to(*master, &agreeing, "ping", Fate::Lost);
+                let (name, some) = (self.name(master), agreeing.len());
+                // A Sentinel keeps an answer for some seconds, also beyond a change of the master.
+                let text = match counted.filter(|it| *it > some) {
+                    Some(counted) => format!(
+                        "{} pings {name} in vain, and counts {counted} of {all} Sentinels that find it down. \
+                         That includes old answers: the true count is {some}",
+                        self.name(sentinel)
+                    ),
+                    None => format!(
+                        "the Sentinels ping {name} in vain, and {some} of {all} agree that it is down"
+                    ),
+                };
+                let pings = arrows_to(master, &agreeing, "ping", Fate::Lost);
                 (agreeing, text, pings)
             }
             "+elected-leader" => {
