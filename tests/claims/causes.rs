@@ -488,3 +488,23 @@ fn an_old_answer_of_a_sentinel_is_no_agreement() {
         ],
     );
 }
+
+#[test]
+fn a_leader_that_steps_down_and_leads_again_has_its_old_token() {
+    says(
+        &drawn(
+            302_008,
+            [
+                "kind = 'zookeeper', tick = '500ms'",
+                "recipe = 'leader-latch', session_timeout = '4s'",
+                "stock = 200, buyers = 3, hold = '1s..2s', fencing = 'reads-and-writes'",
+                "max = 3",
+            ],
+        ),
+        &[
+            "buyer-1 stepped down at 9.586s, because a one-way partition of 8 s",
+            "It then led again with the same znode",
+            "violated: token-regression",
+        ],
+    );
+}

@@ -13,9 +13,9 @@ use fencepost_faults::{Action, FaultClass};
 
 use super::blame::{Link, Span};
 use super::exchanges::Exchange;
-use super::facts::{Kept, Wiped};
+use super::facts::{Kept, Loss, Wiped};
 use super::{LATE, Run};
-use crate::judge::Hold;
+use crate::judge::{Hold, HoldEnd};
 use crate::scenario::Backend;
 use crate::story::focus::{Turn, sender};
 use crate::words::{capitalised, list};
@@ -245,6 +245,9 @@ impl<'r> Run<'r> {
 
     /// Returns how a server came to give a token again: it is another one, or has restarted.
     pub fn behind_tokens(&self, first: &Hold, second: &Hold, chain: &mut Chain) -> Option<String> {
+        if let Some(cause) = self.behind_second_term(first, second, chain) {
+            return Some(cause);
+        }
         let [old, new] =
             [first, second].map(|it| self.history.record(it.granted).map(|it| it.node));
         let (old, new) = old.zip(new).filter(|_| !self.facts.has_leader && !self.is_majority)?;
@@ -270,6 +273,30 @@ impl<'r> Run<'r> {
         let more = self.kept_granting([first, second], &links).unwrap_or_default();
         (!links.is_empty())
             .then(|| format!("{} {what}{}.{more}", self.name(new), chain.because(links)))
+    }
+
+    /// A leader that has stepped down leads again with a grant that the servers have kept, and so with its token.
+    fn behind_second_term(&self, first: &Hold, second: &Hold, chain: &mut Chain) -> Option<String> {
+        let is_lost = |it: &Loss| {
+            it.owner == first.node && (first.granted..second.begin).contains(&it.record)
+        };
+        let is_same_grant = (first.holder(), first.token) == (second.holder(), second.token)
+            && first.ended_by == HoldEnd::Lost
+            && self.roles.elections.contains(&first.lock)
+            && !self.facts.losses.iter().any(is_lost)
+            && self.wiped(first, second).is_empty();
+        is_same_grant.then(|| {
+            let term = Span(first.from, first.until);
+            let links = self.holdups(first.node, term, &|it| self.is_to_lock(it));
+            chain.is_open_among_servers = true;
+            format!(
+                "{} stepped down at {}{}. It then led again with the same {}, so the store cannot tell the writes of its two terms apart.",
+                self.name(first.node),
+                first.until,
+                chain.because(longest(links, term.length())),
+                self.facts.noun
+            )
+        })
     }
 
     /// Whether a fault off the chain is known to have no other part than to shift the timing.
