@@ -508,3 +508,21 @@ fn a_leader_that_steps_down_and_leads_again_has_its_old_token() {
         ],
     );
 }
+
+#[test]
+fn a_request_that_has_failed_long_before_the_grant_is_no_cause_of_its_expiry() {
+    let rest = r#"shop = { stock = 12, buyers = 3, work = "300ms..1500ms", reload = "when-sold-out" }
+random_faults = { max = 4, focused = true, on = "servers" }"#;
+    says(
+        &sale(
+            733_000,
+            r#""redis", version = "redis-8.4""#,
+            r#""redisson", stock_in = "redis""#,
+            rest,
+        ),
+        &[
+            "a clock jump of 90 s forward on redis ended the lease early.",
+            "!interrupted the request",
+        ],
+    );
+}

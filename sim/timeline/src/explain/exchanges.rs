@@ -1,6 +1,6 @@
 //! Pairs the requests of the clients with their replies. A history has only single messages.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use fencepost_core::machine::{CloseReason, ConnectionId, NodeId};
@@ -32,6 +32,8 @@ pub struct Exchange<'r> {
     pub received: Option<RecordId>,
     /// The end of the connection, if it came before the reply. Without a reason, the client has closed it.
     pub closed: Option<(RecordId, Option<CloseReason>)>,
+    /// Whether the client knew of the end of the connection before it sent the request, which then fails at once.
+    pub fails_at_once: bool,
     /// The commands of its script, if the replay has them.
     pub script: &'r [(RecordId, Detail)],
     /// Whether the server has noted a change because of it.
@@ -107,6 +109,8 @@ pub struct Exchanges<'r> {
     shown: Vec<bool>,
     /// The exchanges of each connection whose client has no reply yet.
     open: BTreeMap<ConnectionId, Vec<usize>>,
+    /// The connections whose end has reached their client.
+    ended: BTreeSet<ConnectionId>,
 }
 
 impl<'r> Exchanges<'r> {
@@ -115,8 +119,8 @@ impl<'r> Exchanges<'r> {
         let shown =
             Vec::from_iter((0..history.nodes.len()).map(|it| is_shown(history, NodeId(it as u16))));
         let recent = vec![Vec::new(); shown.len()];
-        let mut it =
-            Self { history, all: Vec::new(), by_message, recent, shown, open: BTreeMap::new() };
+        let (all, open, ended) = Default::default();
+        let mut it = Self { history, all, by_message, recent, shown, open, ended };
         for (id, record) in records_until(history, until) {
             match record.event {
                 Event::Sent(message) => it.send(id, message),
@@ -205,6 +209,7 @@ impl<'r> Exchanges<'r> {
             script,
             is_noted,
             was_late: false,
+            fails_at_once: false,
         });
         self.all.len() - 1
     }
@@ -219,6 +224,7 @@ impl<'r> Exchanges<'r> {
         let Some(logged) = self.in_words(ends, &envelope.message) else { return };
         let place = if self.is_shown(from) {
             let place = self.add([from, to], content, logged, id);
+            self.all[place].fails_at_once = self.ended.contains(&envelope.connection);
             self.open.entry(envelope.connection).or_default().push(place);
             Some(place)
         } else if let Some(place) = self.request_of(envelope.connection, &logged) {
@@ -265,6 +271,7 @@ impl<'r> Exchanges<'r> {
     }
 
     fn close(&mut self, id: RecordId, connection: ConnectionId, reason: Option<CloseReason>) {
+        self.ended.insert(connection);
         for place in self.open.get(&connection).into_iter().flatten() {
             self.all[*place].closed.get_or_insert((id, reason));
         }

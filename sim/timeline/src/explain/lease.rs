@@ -266,12 +266,17 @@ impl<'r> Run<'r> {
                 || it.server == loss.server
                     && (begin < Some(it.sent) || it.received.is_some_and(|it| Some(it) < begin))
         };
+        // A request that has failed before the grant has no end in the history, but nobody waits for it.
+        let holdups = |is_wanted: &dyn Fn(&Exchange<'_>) -> bool| {
+            let is_over = |it: &Exchange<'_>| it.fails_at_once && it.sent < loss.granted;
+            self.holdups(owner, lease, &|it| !is_over(it) && is_wanted(it))
+        };
         let mut links = self.stops(owner, lease);
         links.extend(self.of_probes(loss, lease));
         if !self.was_always_heard(loss, lease.1) {
-            links.extend(self.holdups(owner, lease, &|it| self.is_to_lock(it) && counts(it)));
+            links.extend(holdups(&|it| self.is_to_lock(it) && counts(it)));
         }
-        let mut of_work = self.holdups(owner, lease, &|it| !self.is_to_lock(it));
+        let mut of_work = holdups(&|it| !self.is_to_lock(it));
         // A request on a broken connection fails at once, so the work takes no longer.
         of_work
             .retain(|it| !matches!(self.fault(it.fault).fault.action, Action::DropConnection(_)));
