@@ -446,3 +446,83 @@ fn a_key_that_each_try_gives_back_is_not_why_the_lock_is_stuck() {
         &["!until that lease runs out"],
     );
 }
+
+fn under_sentinels(seed: u64) -> Scenario {
+    drawn(
+        seed,
+        [
+            "kind = 'redis-sentinel', down_after = '1s', failover_timeout = '3s', replicas = 1",
+            "recipe = 'set-nx', ttl = '4s'",
+            "stock = 200, buyers = 3, hold = '1s..2s'",
+            "max = 6, on = 'servers', kinds = ['failover', 'partition', 'pause']",
+        ],
+    )
+}
+
+#[test]
+fn a_master_that_the_sentinels_choose_again_replaces_the_other_one() {
+    says(
+        &under_sentinels(800_084),
+        &[
+            "sentinel-2 chooses redis-1 as the new master. It is a master already",
+            "buyer-1 gets the lock from the old master redis-2.",
+            "buyer-2 gets the lock from the master redis-1,",
+            "at 2.215s led to the promotion of redis-2, and a planned failover at 11.185s led to the promotion of redis-1.",
+            "!timing only",
+        ],
+    );
+}
+
+#[test]
+fn an_old_answer_of_a_sentinel_is_no_agreement() {
+    // These answers are about redis-1, the previous master.
+    says(
+        &under_sentinels(802_516),
+        &["sentinel-2 pings redis-2 in vain, and counts 3 of 3", "the true count is 1."],
+    );
+    says(
+        &under_sentinels(802_628),
+        &[
+            "counts 3 of 3 Sentinels that find it down. That includes old answers: the true count is 1.",
+            "!agree that",
+        ],
+    );
+}
+
+#[test]
+fn a_leader_that_steps_down_and_leads_again_has_its_old_token() {
+    says(
+        &drawn(
+            302_008,
+            [
+                "kind = 'zookeeper', tick = '500ms'",
+                "recipe = 'leader-latch', session_timeout = '4s'",
+                "stock = 200, buyers = 3, hold = '1s..2s', fencing = 'reads-and-writes'",
+                "max = 3",
+            ],
+        ),
+        &[
+            "buyer-1 stepped down at 9.586s, because a one-way partition of 8 s",
+            "It then led again with the same znode",
+            "violated: token-regression",
+        ],
+    );
+}
+
+#[test]
+fn a_request_that_has_failed_long_before_the_grant_is_no_cause_of_its_expiry() {
+    let rest = r#"shop = { stock = 12, buyers = 3, work = "300ms..1500ms", reload = "when-sold-out" }
+random_faults = { max = 4, focused = true, on = "servers" }"#;
+    says(
+        &sale(
+            733_000,
+            r#""redis", version = "redis-8.4""#,
+            r#""redisson", stock_in = "redis""#,
+            rest,
+        ),
+        &[
+            "a clock jump of 90 s forward on redis ended the lease early.",
+            "!interrupted the request",
+        ],
+    );
+}
