@@ -219,12 +219,16 @@ fn unwritten(log: &Log, evidence: &Evidence) -> Option<Doubt> {
         && !log.host.verifies_result
         && log.traffic.unreadable.is_empty();
     let is_data_seen = (sees_data(log) || has_untouched_files) && log.has_whole_traffic();
-    (is_data_seen && evidence.writes == 0 && !log.observations.shop.is_used).then(|| {
-        doubt(
-            "No copy wrote any data, so `--verify` had nothing to find.",
-            "Let `--setup` leave work to do, and check that the program accepts the orders.",
-        )
-    })
+    // A token or a queue on a server is no data, if `--verify` asks no server.
+    let asks_server = log.host.verify_reads.is_some_and(|it| it.server);
+    (is_data_seen && (evidence.writes == 0 || !asks_server) && !log.observations.shop.is_used).then(
+        || {
+            doubt(
+                "No copy wrote any data, so `--verify` had nothing to find.",
+                "Let `--setup` leave work to do, and check that the program accepts the orders.",
+            )
+        },
+    )
 }
 
 fn unsold(log: &Log) -> Option<Doubt> {
@@ -364,6 +368,10 @@ mod tests {
         for reads_file in [false, true] {
             assert!(verified("1 READ 9", reads_file, false).starts_with("No copy wrote any data"));
         }
+        let of_file = with(shop(ORDERS), |it| {
+            it.host.verify_reads = Some(Reads { server: false, changed_file: true })
+        });
+        assert!(causes(&of_file).starts_with("No copy wrote any data"));
         assert_eq!([verified("1 READ 9", true, true), verified(ORDERS, false, false)], ["", ""]);
     }
 }

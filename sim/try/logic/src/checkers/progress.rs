@@ -14,7 +14,7 @@ use fencepost_protocols::Purpose;
 use fencepost_search::words::millis;
 use fencepost_search::{Phase, State};
 use fencepost_world::SimTime;
-use fencepost_world::history::RecordId;
+use fencepost_world::history::{Event, RecordId};
 use fencepost_world::judge::ViolationKind::{LongWait, StuckLock};
 use fencepost_world::judge::{LockHome, Unjudged, Verdict, Violation, judge};
 
@@ -23,7 +23,7 @@ use super::findings::{CheckerResult, Patience, Stuck};
 use super::safety::why_no_holds;
 use crate::bounds::{Bounds, LEAST_STUCK};
 use crate::lease::{Expiry, LONGEST_LEASE};
-use crate::log::{AT_ONCE, Exchange, Leftover, Log, Standstill, StrayRelease, kept};
+use crate::log::{Exchange, Leftover, Log, Standstill, StrayRelease, kept};
 use crate::plan::Faults;
 use crate::settings::Settings;
 use crate::step::{Step, longest_rest, usual_hold};
@@ -272,12 +272,8 @@ pub fn forgotten_locks(log: &Log) -> impl Iterator<Item = &Leftover> {
         let until = left.until.unwrap_or(log.span.closed);
         let is_hindered = log.run.faults.iter().any(|record| {
             let Some(began) = record.began_at.filter(|at| *at <= until) else { return false };
-            // Only the line `acquired` shows that a copy knows of its grant. Its request may have timed out.
-            let may_hide_grant = log.plan.reading.infers_holds
-                && began <= left.granted + AT_ONCE
-                && record.fault.length.is_some_and(|it| began + it + AT_ONCE >= left.granted);
             match (record.fault.kind(), record.fault.length) {
-                _ if may_hide_grant => true,
+                _ if began <= left.since && may_have_timed_out(left, log) => true,
                 (FaultKind::HoldMessage, _) => false,
                 // A step of the server's clock changes how long the key stays. It is taken back just after a grant.
                 (FaultKind::ClockJump, length) => {
@@ -291,6 +287,21 @@ pub fn forgotten_locks(log: &Log) -> impl Iterator<Item = &Leftover> {
         let is_lock = log.plan.reading.follows_mark.is_none();
         is_lock && !is_hindered && until.saturating_since(left.since) > SOON
     })
+}
+
+/// Only the line `acquired` shows that a copy knows of its grant. A client that has given up on its request closes the
+/// connection, and asks again.
+fn may_have_timed_out(left: &Leftover, log: &Log) -> bool {
+    let (history, name) = (&log.run.history, &log.copies[left.copy].name);
+    let later = &history.records()[history.records().partition_point(|it| it.at < left.granted)..];
+    let in_hold = later.iter().take_while(|it| it.at <= left.since);
+    let mut own =
+        in_hold.filter(|it| log.plan.reading.infers_holds && history.name(it.node) == name);
+    let of_grant = own.find_map(|it| match it.event {
+        Event::Delivered(reply) => Some(history.message(reply).connection),
+        _ => None,
+    });
+    of_grant.is_some_and(|connection| own.any(|it| it.event == Event::Closed(connection)))
 }
 
 pub fn describe(left: &Leftover, settings: &Settings, log: &Log) -> String {
