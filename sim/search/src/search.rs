@@ -29,7 +29,9 @@ use crate::strategy::clocks::Noticed;
 use crate::strategy::margin::{self, Goal, Smallest};
 use crate::strategy::{Field, calm, clocks, sums};
 use crate::subject::{Facts, Subject};
-use crate::table::{self, ALL_LIMITS, CUT, EVERYDAY, LATE_WRITE, NO_FAULT, PAUSE, SERVER_AHEAD};
+use crate::table::{
+    self, ALL_LIMITS, CUT, EVERYDAY, LATE_WRITE, NO_FAULT, PAUSE, SERVER_AHEAD, SPLIT_BRAIN,
+};
 
 /// A margin is searched at least up to this size. A holder that renews its lease works for at most
 /// this time, or for three leases.
@@ -328,7 +330,7 @@ impl Search<'_> {
         let needed = AtomicUsize::new(cases.len());
         let case = |(place, rows): (usize, &&[Row])| {
             let is_needed = place < needed.load(Ordering::Relaxed);
-            let worst = is_needed.then(|| self.case(rows, None))?;
+            let worst = is_needed.then(|| self.with_split_brain(self.case(rows, None), rows))?;
             if self.field.ends_above.is_some_and(|it| worst.level() > it) {
                 needed.fetch_min(place + 1, Ordering::Relaxed);
             }
@@ -336,6 +338,28 @@ impl Search<'_> {
         };
         let all: Vec<_> = cases.par_iter().enumerate().map(case).collect();
         all.into_iter().take(needed.into_inner()).flatten().collect()
+    }
+
+    /// Whether a partition of these rows can leave a replica on each side.
+    fn has_split_brain(&self, rows: &[Row]) -> bool {
+        let has_two_replicas = self.facts().has(Need::Replicas) && self.facts().shard.len() > 2;
+        has_two_replicas && rows.iter().any(|it| it.name == SPLIT_BRAIN.name)
+    }
+
+    /// Ends the case of a partitioned master with [`SPLIT_BRAIN`], unless it has lost data without that row.
+    fn with_split_brain(&self, mut worst: Worst, rows: &[Row]) -> Worst {
+        if !self.has_split_brain(rows) || worst.has_ended(&self.field) {
+            return worst;
+        }
+        let split = case::worst(&self.field, &[SPLIT_BRAIN], None);
+        worst.tally.add(&split.tally);
+        if let Some(worse) = split.run.filter(|it| it.level() > worst.level()) {
+            if worse.level() == Level::LosesData {
+                (self.on_loss)(Some(&worse));
+            }
+            worst.keep(worse);
+        }
+        worst
     }
 
     /// Searches one case, and tells `on_loss` if it loses data.

@@ -101,7 +101,7 @@ pub const CUT_OFF: Row = Row {
 };
 
 /// The master stays with one replica, so `WAIT 1` still succeeds there, and another replica takes
-/// its place. Only the search of a test has this row.
+/// its place. `try` lacks this row.
 pub const SPLIT_BRAIN: Row = Row {
     target: Target::Follower,
     sizes: Sizes::Each(&[REPLACED]),

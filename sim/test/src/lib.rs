@@ -6,9 +6,9 @@
 //! ```no_run
 //! use fencepost_test::Gate;
 //!
-//! fn fill_stock() { /* Puts 40 pieces into the Redis at `REDIS_URL`. */ }
+//! fn fill_stock() { /* Puts 40 items into the Redis at `REDIS_URL`. */ }
 //! fn sell_all() { /* Calls your code until the stock is gone. */ }
-//! fn check_books() { /* Asserts that the sold and the left pieces add up to 40. */ }
+//! fn check_books() { /* Asserts that the sold and the left items add up to 40. */ }
 //!
 //! // In a `#[test]`:
 //! Gate::new(sell_all).setup(fill_stock).verify(check_books).must_hold();

@@ -190,6 +190,17 @@ fn a_client_that_pauses_during_a_failover_gets_its_lock_from_the_old_master() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_split_brain_with_a_replica_on_each_side_defeats_wait() {
+    let settings = "work=2s lock.wait_replicas=1 backend.min_replicas_to_write=1";
+    let (asked, case) = (question("set-nx", "sentinel", settings).unwrap(), "master-cut-off");
+    let found = searched_to(Depth::Pair, &asked, &[case], "");
+    assert_eq!(level(&found.cases, case), Level::Overlaps);
+    let of_case = found.cases.iter().find(|it| it.name == case).unwrap();
+    assert!(of_case.summary.contains("a replica and the holder stay"), "{}", of_case.summary);
+}
+
+#[test]
 fn a_killed_holder_frees_its_lock_before_its_late_write_arrives() {
     let (asked, case) =
         (question("GET_LOCK", "", "work=200ms").unwrap(), "holder-killed-late-write");

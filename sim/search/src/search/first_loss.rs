@@ -87,8 +87,7 @@ impl Search<'_> {
             let mut with_write = cases().filter(|rows| !ends_client(&rows[0]));
             with_write.try_for_each(|rows| done(&rows[0], self.case(rows, Some(slow))))?;
         }
-        let has_two_replicas = self.facts().has(Need::Replicas) && self.facts().shard.len() > 2;
-        if has_two_replicas && others.iter().any(|it| it.name == SPLIT_BRAIN.name) {
+        if self.has_split_brain(&others) {
             done(&SPLIT_BRAIN, self.case(&[SPLIT_BRAIN], None))?;
         }
         ControlFlow::Continue(())

@@ -95,7 +95,7 @@ impl Worst {
     }
 
     /// Whether no result can be worse, or the caller needs no worse one.
-    fn has_ended(&self, field: &Field<'_>) -> bool {
+    pub(crate) fn has_ended(&self, field: &Field<'_>) -> bool {
         self.level() > field.ends_above.unwrap_or(Level::GetsStuck)
     }
 
