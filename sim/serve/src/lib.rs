@@ -48,10 +48,10 @@
 //!   client has no subscription.
 //! * A program outside cannot be a replica. The server closes the connection of a client that sends
 //!   `PSYNC` when the replication stream begins.
-//! * ZooKeeper requests that the model does not know, such as `setACL`, `addWatch` and `whoAmI`,
-//!   fail with `UNIMPLEMENTED`, in the order of the requests. `getACL` answers that everyone may do
-//!   everything. Containers with data are never removed. A node without data has empty data. All
-//!   four-letter words are disabled.
+//! * ZooKeeper requests that the model does not know, such as `whoAmI`, fail with
+//!   `UNIMPLEMENTED`, in the order of the requests. `getACL` answers that everyone may do
+//!   everything. Containers with data are never removed. A node without data has empty data. The
+//!   only four-letter words are `srvr` and `envi`.
 //! * The append-only file and the ensemble's log lie in memory. They are never rewritten, so they
 //!   grow with each write.
 //!

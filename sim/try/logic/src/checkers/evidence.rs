@@ -214,7 +214,9 @@ pub fn sees_data(log: &Log) -> bool {
 
 /// A service can refuse an order with the status 200, and a worker can find no work.
 fn unwritten(log: &Log, evidence: &Evidence) -> Option<Doubt> {
+    // A file that no copy has opened may be one that only a failure writes.
     let has_untouched_files = log.host.verify_reads.is_some_and(|it| it.changed_file)
+        && log.host.has_written_files
         && !log.host.has_changed_files
         && !log.host.verifies_result
         && log.traffic.unreadable.is_empty();
@@ -362,16 +364,19 @@ mod tests {
         let verified = |text, changed_file, has_changed_files| {
             causes(&with(shop(text), |it| {
                 it.host.verify_reads = Some(Reads { server: true, changed_file });
-                it.host.has_changed_files = has_changed_files;
+                (it.host.has_written_files, it.host.has_changed_files) = (true, has_changed_files);
             }))
         };
         for reads_file in [false, true] {
             assert!(verified("1 READ 9", reads_file, false).starts_with("No copy wrote any data"));
         }
-        let of_file = with(shop(ORDERS), |it| {
-            it.host.verify_reads = Some(Reads { server: false, changed_file: true })
-        });
-        assert!(causes(&of_file).starts_with("No copy wrote any data"));
+        for is_opened in [false, true] {
+            let of_file = with(shop(ORDERS), |it| {
+                it.host.verify_reads = Some(Reads { server: false, changed_file: true });
+                it.host.has_written_files = is_opened;
+            });
+            assert_eq!(causes(&of_file).starts_with("No copy wrote any data"), is_opened);
+        }
         assert_eq!([verified("1 READ 9", true, true), verified(ORDERS, false, false)], ["", ""]);
     }
 }
