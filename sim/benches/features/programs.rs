@@ -1,4 +1,5 @@
 //! The real programs for `try` and `serve`. They need no library, so that the time is that of fencepost.
+#![allow(clippy::disallowed_methods, reason = "these programs run outside of the simulation")]
 
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::net::TcpStream;
