@@ -196,8 +196,8 @@ fn a_split_brain_with_a_replica_on_each_side_defeats_wait() {
     let (asked, case) = (question("set-nx", "sentinel", settings).unwrap(), "master-cut-off");
     let found = searched_to(Depth::Pair, &asked, &[case], "");
     assert_eq!(level(&found.cases, case), Level::Overlaps);
-    let of_case = found.cases.iter().find(|it| it.name == case).unwrap();
-    assert!(of_case.summary.contains("a replica and the holder stay"), "{}", of_case.summary);
+    let cause = found.cases.iter().find(|it| it.name == case).unwrap().cause.as_ref().unwrap();
+    assert!(cause.contains("a replica and the holder stay"), "{cause}");
 }
 
 #[test]
