@@ -33,29 +33,17 @@ pub fn plain(
         return Ok(answer);
     }
     let plan = then.with(Faults::InHolds(outages.to_vec()));
-    let found = verdict(runner, first, (&Scope::Cases(Vec::new()), limits.clone()), &plan)?;
+    let mut found = verdict(runner, first, (&Scope::Cases(Vec::new()), limits.clone()), &plan)?;
     let has_passed = !found.run.findings.has_failed && found.doubts.is_empty();
-    answer = with_outages(answer, found, &Vec::from_iter(outages.iter().map(|it| it.name())));
     if has_passed && may_repeat_token(runner, first) {
         let mut limits = limits.clone();
         limits.sizes.pause = None;
         let (scope, plan) =
             (Scope::Cases(vec![CUT_OFF.name]), then.with(Faults::InHolds(Vec::new())));
-        let found = verdict(runner, first, (&scope, limits), &plan)?;
-        answer = with_outages(answer, found, &[CUT_OFF.name]);
+        let split = verdict(runner, first, (&scope, limits), &plan)?;
+        found = joined(found, split, &format!("`{}`", CUT_OFF.name));
     }
-    Ok(answer)
-}
-
-/// A token lets a program survive a long pause. But a new master can give the token of a paused holder out again.
-fn may_repeat_token(runner: &dyn Runner, first: &Judged) -> bool {
-    let facts = baseline(runner.settings(), &first.log).facts;
-    facts.has(Need::Replicas) && facts.has(Need::Fencing) && !first.log.takes_no_lock()
-}
-
-/// Sets the group of the outages to what these have shown.
-fn with_outages(mut answer: Answer, found: Answer, names: &[&str]) -> Answer {
-    let names = Vec::from_iter(names.iter().map(|it| format!("`{it}`"))).join(", ");
+    let names = Vec::from_iter(outages.iter().map(|it| format!("`{}`", it.name()))).join(", ");
     let (has_failed, level) = found.run.findings.rank();
     match found.doubts.first().filter(|_| !has_failed) {
         Some(doubt) => set_outages(&mut answer, Level::NotJudged, Some(doubt.cause.clone())),
@@ -65,7 +53,13 @@ fn with_outages(mut answer: Answer, found: Answer, names: &[&str]) -> Answer {
             set_outages(&mut answer, level, cause);
         }
     }
-    joined(answer, found, &names)
+    Ok(joined(answer, found, &names))
+}
+
+/// A token lets a program survive a long pause. But a new master can give the token of a paused holder out again.
+fn may_repeat_token(runner: &dyn Runner, first: &Judged) -> bool {
+    let facts = baseline(runner.settings(), &first.log).facts;
+    facts.has(Need::Replicas) && facts.has(Need::Fencing) && !first.log.takes_no_lock()
 }
 
 fn why_no_outages(runner: &dyn Runner, first: &Judged, so_far: &Answer) -> Option<&'static str> {
