@@ -71,6 +71,8 @@ WIDE = [
     # Each fourth order reloads, and a round takes four requests.
     Sale(feature="reload", flaw="drops-and-reloads"),
     Sale(form="worker", feature="reload", flaw="drops-and-reloads"),
+    # The number of jobs that a round takes depends on which order it begins with.
+    Sale(form="worker", loser="refused", feature="reload", flaw="drops-and-reloads"),
 ]
 
 

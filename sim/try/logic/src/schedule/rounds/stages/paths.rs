@@ -19,7 +19,7 @@ use crate::schedule::rounds::turn::Turn;
 /// Fewer jobs than this pass between two rounds. Each one uses up a part of the work.
 const SHIFTS: usize = 4;
 
-/// With these shifts, so many rounds of four jobs begin at each place of a cycle of four.
+/// So many rounds begin at each place of a cycle of four twice, since a line-up can cost a job.
 const MOST_RIVALS: usize = 2 * SHIFTS;
 
 impl State {
@@ -44,7 +44,7 @@ impl State {
         let is_other = first.zip(wanted).is_some_and(|(job, kind)| is_other_kind(job, kind, turn));
         self.paths_vary |= is_other;
         if self.paths_vary {
-            self.jobs_to_pass = (turn.record.played.len() + 1) % SHIFTS;
+            self.jobs_to_pass = jobs_until_next_place(round, turn);
         }
         is_other && self.due[&played.entry] < MOST_RIVALS
     }
@@ -69,6 +69,15 @@ impl State {
         turn.hold_workers(round, &Vec::from_iter(others), Duration::MAX);
         true
     }
+}
+
+/// Returns how many jobs have to pass, so that the rounds begin at each place of a cycle in turn.
+/// It counts from the start of the run, since the length of a round can depend on its place.
+fn jobs_until_next_place(round: &Round, turn: &Turn<'_>) -> usize {
+    let jobs = turn.jobs();
+    let open = turn.fleet(round).copies.clone().filter_map(|it| jobs.open_job(it));
+    let begun = jobs.worked.len() + open.filter(|it| it.work.is_none()).count();
+    (turn.record.played.len() + SHIFTS - begun % SHIFTS) % SHIFTS
 }
 
 /// A leader has no rival between its jobs, and a clock starts the jobs of a schedule.
