@@ -340,15 +340,9 @@ impl Search<'_> {
         all.into_iter().take(needed.into_inner()).flatten().collect()
     }
 
-    /// Whether a partition of these rows can leave a replica on each side.
-    fn has_split_brain(&self, rows: &[Row]) -> bool {
-        let has_two_replicas = self.facts().has(Need::Replicas) && self.facts().shard.len() > 2;
-        has_two_replicas && rows.iter().any(|it| it.name == SPLIT_BRAIN.name)
-    }
-
     /// Ends the case of a partitioned master with [`SPLIT_BRAIN`], unless it has lost data without that row.
     fn with_split_brain(&self, mut worst: Worst, rows: &[Row]) -> Worst {
-        if !self.has_split_brain(rows) || worst.has_ended(&self.field) {
+        if !table::has_split_brain(rows, self.facts()) || worst.has_ended(&self.field) {
             return worst;
         }
         let split = case::worst(&self.field, &[SPLIT_BRAIN], None);

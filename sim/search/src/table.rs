@@ -8,6 +8,8 @@ use std::time::Duration;
 
 use fencepost_product::{Act, Group, Length, Need, Row, Sizes, Target, Then};
 
+use crate::subject::Facts;
+
 /// A fault with a margin belongs to the group `everyday` up to this size.
 pub const EVERYDAY: Duration = Duration::from_secs(1);
 
@@ -101,7 +103,7 @@ pub const CUT_OFF: Row = Row {
 };
 
 /// The master stays with one replica, so `WAIT 1` still succeeds there, and another replica takes
-/// its place. `try` lacks this row.
+/// its place.
 pub const SPLIT_BRAIN: Row = Row {
     target: Target::Follower,
     sizes: Sizes::Each(&[REPLACED]),
@@ -109,6 +111,12 @@ pub const SPLIT_BRAIN: Row = Row {
     detail: "a replica and the holder stay with the master",
     ..CUT_OFF
 };
+
+/// Whether a partition of these rows can leave a replica on each side.
+pub fn has_split_brain(rows: &[Row], facts: &Facts) -> bool {
+    let has_two_replicas = facts.has(Need::Replicas) && facts.shard.len() > 2;
+    has_two_replicas && rows.iter().any(|it| it.name == SPLIT_BRAIN.name)
+}
 
 const FOLLOWER_CUT_OFF: Row = Row {
     act: Act::CutFromServers,

@@ -30,6 +30,7 @@ mod try_own_doing;
 mod try_plans;
 mod try_program;
 mod try_search;
+mod try_sqlite;
 mod virtual_time;
 mod waits;
 mod words;

@@ -142,6 +142,23 @@ fn a_plain_try_has_the_outages_of_its_servers() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_split_brain_with_a_replica_on_each_side_defeats_wait() {
+    let plan = folder("split-brain").join("plan.json");
+    let tried = |options: &str| {
+        let mut command = python_command(&["try", "--repeat=1", "--format=json"]);
+        command.args(options.split(' ')).arg(&plan);
+        command.args(["--", "python3", "-SB", "-c", include_str!("waiter.py")]);
+        let gate = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/real/gate");
+        answer(command.env("PYTHONPATH", gate))
+    };
+    let servers = "--on=sentinel --set=backend.replicas=3 --set=down-after-milliseconds=3000";
+    let report = tried(&format!("{servers} --copies=2 --faults=master-cut-off --save-plan"));
+    assert!(report["plan"].to_string().contains("a replica and the holder stay"), "{report:#}");
+    assert_eq!([&report["level"], &tried("--plan")["level"]], ["loses-data"; 2], "{report:#}");
+}
+
+#[test]
 fn a_request_that_always_fails_ends_the_search_with_its_error_and_the_output() {
     for (command, named) in [
         ("'EVAL', \\\"return redis.call('PFADD', KEYS[1], 1)\\\", 1, 'seen'", "PFADD"),

@@ -87,7 +87,7 @@ impl Search<'_> {
             let mut with_write = cases().filter(|rows| !ends_client(&rows[0]));
             with_write.try_for_each(|rows| done(&rows[0], self.case(rows, Some(slow))))?;
         }
-        if self.has_split_brain(&others) {
+        if table::has_split_brain(&others, self.facts()) {
             done(&SPLIT_BRAIN, self.case(&[SPLIT_BRAIN], None))?;
         }
         ControlFlow::Continue(())

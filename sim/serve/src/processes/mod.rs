@@ -13,6 +13,7 @@ pub mod starter;
 mod terminal;
 mod tree;
 
+use std::any::Any;
 use std::cell::RefCell;
 use std::fs::File;
 use std::io::{self, ErrorKind, Read as _};
@@ -46,7 +47,7 @@ pub struct TcpTimers {
 }
 
 /// Controls a running program. Only virtual time needs the methods that have a default.
-pub trait Control {
+pub trait Control: Any {
     fn pause(&self);
     fn resume(&self);
     fn has_ended(&self) -> bool;

@@ -198,15 +198,15 @@ struct RowKeys {
 fn read_row(keys: RowKeys) -> Result<Row, String> {
     let has_sequels = |row: &&Row| names(&SEQUELS, row.then) == keys.then;
     let has_needs = |row: &&Row| names(&NEEDS, row.needs) == keys.needs;
-    let named =
-        table::ROWS.iter().chain(&table::ONLY_BY_NAME).rev().filter(|it| it.name == keys.name);
+    let all = || table::ROWS.iter().chain(&table::ONLY_BY_NAME).chain([&table::SPLIT_BRAIN]);
+    let named = all().rev().filter(|it| it.name == keys.name);
     let nearest = named.max_by_key(|it| {
         (it.act == keys.act, has_sequels(it), it.target == keys.target, has_needs(it))
     });
     let unknown = |what: &str| format!("no fault of fencepost has {what}");
     let nearest = nearest.ok_or_else(|| unknown(&format!("the name `{}`", keys.name)))?;
     let then = table::ROWS.iter().find(has_sequels).ok_or_else(|| unknown("this `then`"))?.then;
-    let needs = table::ROWS.iter().find(has_needs).ok_or_else(|| unknown("these `needs`"))?.needs;
+    let needs = all().find(has_needs).ok_or_else(|| unknown("these `needs`"))?.needs;
     Ok(Row { act: keys.act, target: keys.target, then, needs, ..*nearest })
 }
 

@@ -63,12 +63,20 @@ pub struct Request {
     pub statement: Option<(String, Statement)>,
     pub opens_connection: bool,
     pub loads_script: bool,
+    /// Whether it is no request, but the use of a file. Its name is a phrase then.
+    #[serde(skip_serializing_if = "format::is_default")]
+    pub is_of_file: bool,
 }
 
 impl Request {
     pub fn purpose(&self) -> Option<Purpose> {
         let (_, statement) = self.statement.as_ref()?;
         Some(statement.purpose)
+    }
+
+    /// Returns the name as a sentence has it.
+    pub fn in_words(&self) -> String {
+        if self.is_of_file { self.name.clone() } else { format!("`{}`", self.name) }
     }
 
     pub fn joins_queue(&self) -> bool {
@@ -158,7 +166,7 @@ pub fn whereabouts(steps: &[Step], copy: usize, place: usize) -> String {
         _ if step.kind.request.is_ping && !step.kind.request.watches_servers => None,
         Phase::Start if step.kind.state != State::Idle => Some("its grant".to_owned()),
         Phase::Sent if step.is_release => Some("its release".to_owned()),
-        Phase::Sent => Some(format!("`{}`", step.kind.request.name)),
+        Phase::Sent => Some(step.kind.request.in_words()),
         _ => None,
     };
     let now = past.iter().rfind(|it| it.copy == copy).map(|it| &it.kind);
@@ -168,7 +176,7 @@ pub fn whereabouts(steps: &[Step], copy: usize, place: usize) -> String {
     let due = now.filter(|it| it.phase == Phase::BeforeSending).map(|it| &it.request);
     let sent = future.iter().find(|it| it.copy == copy && it.kind.phase == Phase::Sent);
     let unsent = due.filter(|due| sent.is_none_or(|it| it.kind.request != **due));
-    let next = unsent.map(|it| format!("`{}`", it.name)).or(next);
+    let next = unsent.map(Request::in_words).or(next);
     match (now, last, next) {
         (Some(Kind { is_queued: true, request, .. }), ..) => {
             format!("at `{}`, while it waited for the lock", request.name)

@@ -268,7 +268,7 @@ impl Trials {
         }
         if !server {
             let problem = format!(
-                "would fail on untouched data too: it ended with {}, and had read no server and no file that the copies wrote. {}\n{}",
+                "would fail on untouched data too: it ended with {}, and had read no server, and nothing that the copies wrote to a file. {}\n{}",
                 failed.ended,
                 printed(&failed.output),
                 log.host.variables

@@ -62,7 +62,18 @@ pub struct Sources {
     /// One of these files exists, and a watched program has written in its folder. With hosts, only their programs count.
     pub has_written_file: bool,
     /// One of them is a file that an earlier watched program has changed, or a folder with only changed files.
+    /// Of a database of SQLite, they have read a page that has changed.
     pub has_result: bool,
+}
+
+/// A step of a program on a file with data.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FileUse {
+    /// It is about to do this.
+    Opens,
+    BeginsTransaction,
+    /// The last of those has led to a write.
+    Writes,
 }
 
 /// The reason why programs cannot run, or cannot go on, in virtual time.

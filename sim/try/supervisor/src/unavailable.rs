@@ -114,6 +114,12 @@ impl Supervisor {
         match self.0 {}
     }
 
+    pub fn follow_file_uses(&mut self) {}
+
+    pub fn take_file_uses(&mut self, _: ProgramId) -> Vec<crate::FileUse> {
+        match self.0 {}
+    }
+
     pub fn watch_sources(&mut self) {}
 
     pub fn sources(&self) -> Option<Sources> {

@@ -100,9 +100,6 @@ fn why_waits_are_unseen(log: &Log) -> Option<&'static str> {
     {
         return Some("fencepost cannot see the lease, or tell a copy that waits from an idle one");
     }
-    if log.plan.reading.follows_mark.is_some() {
-        return Some("the key that the copies wait for may be a rate limit");
-    }
     // A script that finds the stock empty looks like one that is refused a lock.
     if matches!(log.lock.form, Some(RequestForm::Script(_))) && log.takes_no_lock() {
         return Some("the copies take no lock that fencepost sees");
@@ -284,8 +281,7 @@ pub fn forgotten_locks(log: &Log) -> impl Iterator<Item = &Leftover> {
                 (_, length) => length.is_none_or(|length| began + length >= left.granted),
             }
         });
-        let is_lock = log.plan.reading.follows_mark.is_none();
-        is_lock && !is_hindered && until.saturating_since(left.since) > SOON
+        !is_hindered && until.saturating_since(left.since) > SOON
     })
 }
 

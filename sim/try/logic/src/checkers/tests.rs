@@ -4,6 +4,9 @@ use fencepost_product::protocol::RequestForm;
 use fencepost_world::judge::Level;
 use fencepost_world::judge::ViolationKind::{self, *};
 
+use fencepost_world::history::Event;
+use fencepost_world::judge::testing::{A, TestRun};
+
 use super::{Findings, VERIFY, check, has_nothing_to_judge};
 use crate::lease::Expiry;
 use crate::log::{End, Leftover, Log, StrayRelease, Verification};
@@ -325,6 +328,29 @@ fn a_lock_that_a_step_of_the_clock_has_prolonged_is_not_stuck() {
     let left = Leftover { copy: 0, granted, since, until, has_asked: false, was_wanted: true };
     let log = with(with_faults(&[Named::Clock], SOUND), |it| it.lock.leftovers.push(left));
     assert_eq!(check(&settings(), &log).misuses, [""; 0]);
+}
+
+#[test]
+fn a_grant_whose_connection_the_copy_has_closed_is_no_forgotten_lock() {
+    for (closes, misuses) in [(true, 0), (false, 1)] {
+        let mut run = TestRun::new();
+        let grant = run.at_ms(10).send_grant(A);
+        let connection = run.history.message(grant).connection;
+        run.deliver(grant);
+        if closes {
+            run.event(A, Event::Closed(connection));
+        }
+        run.end_ms(3_000);
+        let (granted, since, until) = (at(10), at(300), Some(at(2_000)));
+        let left = Leftover { copy: 0, granted, since, until, has_asked: false, was_wanted: true };
+        let log = with(with_faults(&[Named::LateWrite], SOUND), |it| {
+            it.copies[0].name = run.history.name(A).to_owned();
+            it.run.history = run.history;
+            it.plan.reading.infers_holds = true;
+            it.lock.leftovers.push(left);
+        });
+        assert_eq!(super::progress::forgotten_locks(&log).count(), misuses);
+    }
 }
 
 #[test]

@@ -23,8 +23,7 @@ pub fn unreleased_lock(played: &Played, log: &Log, rounds: &Rounds) -> Option<St
     let exchanges = &log.traffic.exchanges;
     let role = |it: &Exchange| rounds.workload.roles.of(&it.request);
     let is_grant = |it: &Exchange| {
-        let is_lock = !rounds.workload.roles.other_keys.is_on_any(&it.request);
-        it.sent < played.began && role(it) == Role::Take && is_lock && it.is_granted()
+        it.sent < played.began && rounds.workload.roles.takes_lock(&it.request) && it.is_granted()
     };
     let place = *job.exchanges.iter().rfind(|it| is_grant(&exchanges[**it]))?;
     let take = &exchanges[place];

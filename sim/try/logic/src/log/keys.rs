@@ -114,7 +114,7 @@ impl Usage<'_> {
 impl Log {
     /// Returns the keys that look like locks, and that this run shows to be none.
     pub fn other_keys(&self) -> OtherKeys {
-        let (all, copies) = (usages(&self.traffic.exchanges, &self.roles()), self.copies.len());
+        let (all, copies) = (usages(self), self.copies.len());
         let has_lines = self.observations.lines.has_any;
         let announced = BTreeSet::from_iter(self.lock.keys.iter().map(|it| family_of_key(it)));
         let is_announced = |family: &u64| has_lines && announced.contains(family);
@@ -144,24 +144,13 @@ impl Log {
         }
         found
     }
-
-    /// Returns the family of a mark that the copies wait for, and get in turn whenever it has expired.
-    /// That may be a rate limit, or a lock without a release. Only the data can tell.
-    pub fn awaited_mark(&self) -> Option<u64> {
-        let marks = &self.plan.reading.other_keys.marks;
-        let is_awaited = |it: &Usage<'_>| {
-            let keys = it.askers.len();
-            keys == 1
-                && it.refusals.all > 0
-                && it.keeps_copies_out()
-                && it.grants.values().any(|it| *it > 1)
-        };
-        let mut all = usages(&self.traffic.exchanges, &self.roles()).into_iter();
-        all.find(|(family, usage)| marks.contains(family) && is_awaited(usage)).map(|it| it.0)
-    }
 }
 
-fn usages<'l>(exchanges: &'l [Exchange], roles: &Roles) -> BTreeMap<u64, Usage<'l>> {
+fn usages<'l>(log: &'l Log) -> BTreeMap<u64, Usage<'l>> {
+    let (exchanges, roles) = (&log.traffic.exchanges, &log.roles());
+    // A file that `--verify` does not read is mostly a log, which a waiter writes too.
+    let file_writes = log.observations.file_writes.iter().filter(|_| log.host.verifies_file);
+    let file_writes = BTreeSet::from_iter(file_writes.copied());
     let mut all = BTreeMap::<u64, Usage<'l>>::new();
     let mut recent = BTreeMap::<usize, Recent<'l>>::new();
     // The copy that has each key on each server.
@@ -173,14 +162,20 @@ fn usages<'l>(exchanges: &'l [Exchange], roles: &Roles) -> BTreeMap<u64, Usage<'
         let own = recent.entry(exchange.copy).or_default();
         let access = key_of(exchange);
         let family = access.map(|it| family_of_key(&it.place));
+        let has_written_file = own.request.is_some_and(|before| {
+            let latest = file_writes.range(..=(exchange.copy, exchange.sent)).next_back();
+            latest.is_some_and(|it| *it > (exchange.copy, before.sent))
+        });
+        if let Some((found, is_refusal)) = own.found.take_if(|_| has_written_file) {
+            all.entry(found).or_default().pass(is_refusal);
+        }
         // A waiter may block on a list until the holder's release.
         let goes_on = exchange.is_of_shop
             || exchange.request.may_write() && !command(exchange).starts_with('b');
         if let Some((found, is_refusal)) = own.found.take_if(|it| goes_on || Some(it.0) == family)
             && Some(found) != family
         {
-            let usage = all.entry(found).or_default();
-            if is_refusal { &mut usage.refusals } else { &mut usage.reads }.passed += 1;
+            all.entry(found).or_default().pass(is_refusal);
         }
         if let Some((access, family)) = access.zip(family) {
             let takers = takers.entry(&access.place).or_default();
@@ -192,6 +187,10 @@ fn usages<'l>(exchanges: &'l [Exchange], roles: &Roles) -> BTreeMap<u64, Usage<'
 }
 
 impl<'l> Usage<'l> {
+    const fn pass(&mut self, is_refusal: bool) {
+        if is_refusal { &mut self.refusals } else { &mut self.reads }.passed += 1;
+    }
+
     /// `takers` has the copy that has taken this key on each server.
     fn follow(
         &mut self,

@@ -14,6 +14,8 @@ pub struct Observations {
     pub lines: Lines,
     pub shop: ShopUse,
     pub statements: Statements,
+    /// Each write of a copy to a file. A write counts once for each opening or transaction.
+    pub file_writes: Vec<(usize, SimTime)>,
     /// The first copy that has acted during its pause.
     pub escaped: Option<usize>,
     /// The first copy that has started again, and how it had ended.

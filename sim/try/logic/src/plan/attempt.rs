@@ -51,6 +51,9 @@ pub struct Attempt {
     pub between_requests: bool,
     /// The copy is connected to a follower that survives. That follower answers pings until it misses its leader.
     pub spares_own_server: bool,
+    /// The fault skips so many replicas, and hits the next one.
+    #[serde(default, skip_serializing_if = "format::is_default")]
+    pub replica: usize,
     /// In a saved plan, the number of grants before the attempt has first begun.
     pub began_after: Option<u32>,
     /// The event of a hold at which a named fault has begun. Such a fault lasts for as long as the lease demands.
@@ -111,6 +114,8 @@ pub enum Arrival {
     /// As `Halfway`, and no copy asks for the lock while a replica becomes the master. Busy copies would
     /// mostly leave a lock on it, which keeps all rivals out for a lease.
     AtFreeMaster,
+    /// When the keys of the copy have expired. All rivals are paused until then, so that work is left.
+    AfterExpiry,
 }
 
 /// The event that ends a fault before its size is reached.
@@ -151,6 +156,7 @@ impl Attempt {
             new_rival: None,
             between_requests: false,
             spares_own_server: false,
+            replica: 0,
             began_after: None,
             trigger: None,
             drifts: false,
@@ -211,6 +217,7 @@ impl Attempt {
     pub fn sentence(&self, copy: usize, size: Duration, place: &str, was_slow: bool) -> String {
         let (Row { act, in_words, detail, .. }, time) = (self.row, seconds(size));
         let has_met_rival = self.until == Until::RivalSendsIt && Some(size) < self.size;
+        let has_raced = has_met_rival || self.pairs.is_some();
         let first = match act {
             _ if self.hits_servers() => {
                 let detail = if detail.is_empty() {
@@ -220,6 +227,11 @@ impl Attempt {
                 };
                 format!("Copy {copy} met {}{detail} {place}", outage_in_words(&self.row))
             }
+            Act::Pause if self.moment.kind.request.is_of_file && has_raced => format!(
+                "{} waited before {}, until another copy had got as far",
+                if self.pairs.is_some() { "Each copy".to_owned() } else { format!("Copy {copy}") },
+                self.moment.kind.request.name
+            ),
             Act::Pause if self.pairs.is_some() => format!(
                 "Each copy waited before `{}`, to send it at the same time as another copy",
                 self.moment.kind.request.name
@@ -227,6 +239,9 @@ impl Attempt {
             Act::Pause if has_met_rival => format!(
                 "Copy {copy} stopped for {time}, and then sent `{}` at the same time as another copy",
                 self.moment.kind.request.name
+            ),
+            Act::Pause if self.new_rival == Some(Arrival::AfterExpiry) => format!(
+                "Copy {copy} stopped for {time} {place}. The other copies stopped with it, and went on earlier"
             ),
             Act::Pause => format!("Copy {copy} stopped for {time} {place}"),
             Act::Cut | Act::CutFromServers => format!(

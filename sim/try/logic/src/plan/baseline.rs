@@ -70,12 +70,24 @@ pub struct Baseline {
     /// The lease on a real server. fencepost cannot see from when it counts.
     #[serde(with = "format::optional_time")]
     pub real_lease: Option<Duration>,
+    /// With data in files, the longest expiry of a key for which a pause can wait.
+    #[serde(skip)]
+    pub longest_expiry: Option<Duration>,
 }
 
 impl Baseline {
     /// The steps do not show work on a file, or on the lock's own server.
     pub fn is_work_seen(&self) -> bool {
         self.uses_shop || self.writes.is_some() && !self.locks_on_real_server()
+    }
+
+    /// Returns a time in which each rival ends its job, and does another one.
+    pub fn time_for_rivals(&self) -> Duration {
+        EVERYDAY.max(3 * self.facts.round)
+    }
+
+    pub fn writes_only_files(&self) -> bool {
+        self.writes.as_ref().is_some_and(Writes::are_to_files)
     }
 
     /// Adds the lease that a pause has shown on a real server.

@@ -108,12 +108,12 @@ pub struct Reading {
     /// Whether a hold begins when ZooKeeper lists a copy's znode as the first of its queue.
     #[serde(skip_serializing_if = "is_default")]
     pub follows_queues: bool,
-    /// The family of a mark whose grants stand for the holds. They only serve to aim the faults.
-    #[serde(skip_serializing_if = "is_default")]
-    pub follows_mark: Option<u64>,
     /// Whether the time from a read of data to the next write of its copy stands for a hold.
     #[serde(skip_serializing_if = "is_default")]
     pub follows_work: bool,
+    /// Whether each use of a file with data is a statement of these jobs.
+    #[serde(skip_serializing_if = "is_default")]
+    pub follows_files: bool,
     /// Whether the commands to the simulated server are the statements of these jobs.
     pub reads_commands: bool,
     /// The statements that write although their text shows no write.

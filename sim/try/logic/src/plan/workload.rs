@@ -213,6 +213,11 @@ impl Roles {
         })
     }
 
+    /// Whether a request asks for a lock. An idempotency key is taken too, and is none.
+    pub fn takes_lock(&self, request: &Request) -> bool {
+        self.of(request) == Role::Take && !self.other_keys.is_on_any(request)
+    }
+
     pub fn of(&self, request: &Request) -> Role {
         let known = self
             .by_action

@@ -90,6 +90,10 @@ impl Writes {
         all.map(|(_server, statement)| statement).collect()
     }
 
+    pub fn are_to_files(&self) -> bool {
+        self.counts.iter().all(|(request, _)| request.is_of_file)
+    }
+
     /// Whether a run has each of them.
     pub fn are_all_in(&self, steps: &[Step]) -> bool {
         self.counts.iter().all(|(request, _)| sent(steps, request).next().is_some())

@@ -47,6 +47,8 @@ pub struct WrittenFault {
     between_requests: bool,
     #[serde(default, skip_serializing_if = "is_default")]
     spares_own_server: bool,
+    #[serde(default, skip_serializing_if = "is_default")]
+    replica: usize,
 }
 
 /// [`Moment`] explains the fields.
@@ -100,10 +102,11 @@ struct Least {
 }
 
 /// Returns the flags of a moment, each with its name in a file.
-fn conditions(moment: &mut Moment) -> [(&'static str, &mut bool); 15] {
+fn conditions(moment: &mut Moment) -> [(&'static str, &mut bool); 16] {
     let Kind { request, is_queued, is_renewal, .. } = &mut moment.kind;
     [
         ("to-the-shop", &mut request.is_of_shop),
+        ("file", &mut request.is_of_file),
         ("ping", &mut request.is_ping),
         ("watches-servers", &mut request.watches_servers),
         ("opens-connection", &mut request.opens_connection),
@@ -143,6 +146,7 @@ impl WrittenFault {
             new_rival: attempt.new_rival,
             between_requests: attempt.between_requests,
             spares_own_server: attempt.spares_own_server,
+            replica: attempt.replica,
         }
     }
 
@@ -158,6 +162,7 @@ impl WrittenFault {
             new_rival: None,
             between_requests: false,
             spares_own_server: false,
+            replica: 0,
             ..
         } = self
         else {
@@ -187,6 +192,7 @@ impl WrittenFault {
             new_rival: self.new_rival,
             between_requests: self.between_requests,
             spares_own_server: self.spares_own_server,
+            replica: self.replica,
             began_after,
             ..Attempt::new(&effect.row(self.fault)?, self.size, &moment.moment()?)
         };
@@ -277,16 +283,16 @@ impl WrittenMoment {
 }
 
 fn comment(attempt: &Attempt) -> String {
-    let (moment, name) = (&attempt.moment, &attempt.moment.kind.request.name);
+    let (moment, name) = (&attempt.moment, attempt.moment.kind.request.in_words());
     let step = match moment.kind.phase {
         Phase::Start | Phase::Working => "at the start of its work".to_owned(),
         Phase::Done => "at its release".to_owned(),
         Phase::BeforeSending if moment.is_after_release => {
-            format!("after its release and before `{name}`")
+            format!("after its release and before {name}")
         }
-        Phase::BeforeSending => format!("before `{name}`"),
-        Phase::Sent => format!("while `{name}` was on its way"),
-        Phase::Coming => format!("at the answer to `{name}`"),
+        Phase::BeforeSending => format!("before {name}"),
+        Phase::Sent => format!("while {name} was on its way"),
+        Phase::Coming => format!("at the answer to {name}"),
     };
     let delay = (!moment.delay.is_zero())
         .then(|| format!(" That began {} later.", size_in_words(moment.delay)));

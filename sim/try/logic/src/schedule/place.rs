@@ -55,6 +55,9 @@ impl Place<'_> {
         facts
             .shard
             .order_by_key(|it| attempt.spares_own_server && Some(it) == step.server.as_ref());
+        if let Some(replicas @ [_, ..]) = facts.shard.get_mut(1..) {
+            replicas.rotate_left(attempt.replica % replicas.len());
+        }
         let rivals = &copies.iter().filter(|it| *it != client).cloned().collect();
         let home = self.target_server(&facts.servers);
         let masters = [real_server.as_ref(), home, baseline.home.as_ref()];
@@ -130,7 +133,7 @@ impl Place<'_> {
             Some(Arrival::Halfway | Arrival::AtFreeMaster) => {
                 Some((placed.back? + placed.over) / 2)
             }
-            Some(Arrival::AtRisk | Arrival::AtFault) | None => None,
+            Some(Arrival::AtRisk | Arrival::AtFault | Arrival::AfterExpiry) | None => None,
         };
         if let Some(rival_comes_at) = rival_comes_at {
             let crash = Action::Crash { node: self.rivals().next()? };
@@ -174,6 +177,10 @@ impl Place<'_> {
                 all.push(fault(moment.delay, Some(PROMOTION), Action::Pause { node }));
             }
         }
+        let absence = size.and_then(|it| it.checked_sub(self.baseline.time_for_rivals()));
+        for node in self.rivals().filter(|_| *new_rival == Some(Arrival::AfterExpiry)) {
+            all.extend(absence.map(|it| fault(moment.delay, Some(it), Action::Pause { node })));
+        }
         let is_long_late_write = row.act == Act::LateWrite && *size > Some(EVERYDAY);
         // A server ends a silent session and grants its lock at the same moment.
         // The holder need not hear first.
@@ -192,7 +199,7 @@ impl Place<'_> {
         let Sum { clock, mut pause, mut late, .. } = self.attempt.slow;
         let baseline = self.baseline;
         let mut at = not_before;
-        if !baseline.uses_shop && baseline.writes.is_none() {
+        if !baseline.uses_shop && baseline.writes.is_none() || self.step.kind.request.is_of_file {
             // fencepost does not see the user's database, so only a pause can make a write late.
             at = at.max(baseline.writes_after.saturating_sub(self.step.held_for));
             pause += late;

@@ -8,10 +8,11 @@
 use std::time::Duration;
 
 use fencepost_core::lean::Order as _;
-use fencepost_product::{Act, Need, Row, Sizes, Target, Then};
+use fencepost_product::{Act, Length, Need, Row, Sizes, Target, Then};
 use fencepost_protocols::Purpose;
 use fencepost_search::table::{
-    CUT, EVERYDAY, HOLDER_KILLED, KILLED_LATE_WRITE, MINORITY_CUT_OFF, PAUSE, SERVER_DOWN,
+    CUT, EVERYDAY, HOLDER_KILLED, KILLED_LATE_WRITE, MINORITY_CUT_OFF, PAUSE, REPLACED,
+    SERVER_DOWN, SPLIT_BRAIN,
 };
 use fencepost_search::{Limits, Phase, State, Sum};
 
@@ -21,6 +22,9 @@ use crate::plan::{Arrival, Attempt, Baseline, Moment, PROMOTION, SLOWER_WAY, Unt
 
 /// A copy that was cut off also comes back after so many turns of its rivals.
 const LATER_TURNS: [u32; 3] = [2, 3, 4];
+
+/// Busy copies mostly leave a lock on the new master, so its side begins a lease later.
+const BOTH_SIDES_GRANT: Length = Length { percent_of_lease: 100, ..REPLACED };
 
 /// Returns the attempts for the rows of one case.
 /// A fault of a copy meets every moment. An outage takes long and has many rows and sizes. Each of
@@ -54,6 +58,7 @@ pub fn attempts(rows: &[Row], limits: &Limits, baseline: &Baseline) -> Vec<Attem
             if moment.is_central() {
                 all.extend(with_new_rival(&attempt, baseline));
                 all.extend(sparing_own_server(&attempt, baseline));
+                all.extend(with_other_replicas(&attempt, baseline));
             }
             let has_turn = place % variants.len() == turn;
             if moment.is_central() || has_turn {
@@ -139,6 +144,17 @@ fn with_new_rival(attempt: &Attempt, baseline: &Baseline) -> Vec<Attempt> {
     arrivals.map(|it| attempt.with_rival(it)).collect()
 }
 
+/// Returns a split brain again, with each further replica beside the old master. Sentinel moves one
+/// replica after the other to the new master, and waits for minutes if it comes to that one first.
+fn with_other_replicas(attempt: &Attempt, baseline: &Baseline) -> Vec<Attempt> {
+    let replicas = baseline.facts.shard.len().saturating_sub(1);
+    let has_choice = attempt.row == SPLIT_BRAIN && replicas > 2;
+    (1..replicas)
+        .filter(|_| has_choice)
+        .map(|replica| Attempt { replica, ..attempt.clone() })
+        .collect()
+}
+
 /// Returns the power loss of a quorum again. This time, the follower that the copy uses stays up.
 fn sparing_own_server(attempt: &Attempt, baseline: &Baseline) -> Option<Attempt> {
     let Attempt { row, moment, .. } = attempt;
@@ -200,6 +216,7 @@ pub fn at_new_node(rows: &[Row], limits: &Limits, baseline: &Baseline) -> Vec<At
 fn sizes(row: &Row, limits: &Limits, baseline: &Baseline) -> Vec<Option<Duration>> {
     let lengths = match row.sizes {
         Sizes::None | Sizes::Margin(_) => return vec![None],
+        _ if *row == SPLIT_BRAIN => vec![BOTH_SIDES_GRANT],
         Sizes::Each(all) => all.to_vec(),
         Sizes::Between(least, most) => vec![most, least],
     };

@@ -17,7 +17,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use fencepost_product::{Group, Need, Row, Then};
-use fencepost_search::table::{self, CUT, EVERYDAY, SERVER_AHEAD};
+use fencepost_search::table::{self, CUT, EVERYDAY, SERVER_AHEAD, SPLIT_BRAIN};
 use fencepost_search::{Facts, Limits};
 use fencepost_world::judge::Level;
 
@@ -96,6 +96,7 @@ impl Fault {
     fn of(row: &Row, limits: &Limits, cases: &[&str], player: &Player<'_>) -> Self {
         let depends_on_timers = [CUT.name, SERVER_AHEAD.name].contains(&row.name);
         match (Wanted::can_have(row), is_outage(row)) {
+            _ if *row == SPLIT_BRAIN => Self::Other,
             (true, _) if depends_on_timers && is_long(row, limits) => Self::AtTimers,
             (true, _) => Self::OfCopy,
             (_, true) if player.follows_outages() && !cases.is_empty() => Self::NamedOutage,
@@ -163,7 +164,8 @@ pub fn play_rounds(
     named: &[Named],
 ) -> Result<AfterRounds, RunError> {
     let log = &first.log;
-    let rows = [limits.rows(&log.lock.facts), outages_by_name(cases, &log.lock.facts)].concat();
+    let rows =
+        [limits.rows(&log.lock.facts), further_outages(cases, limits, &log.lock.facts)].concat();
     let by_name = Wanted {
         rows: table::ONLY_BY_NAME
             .into_iter()
@@ -236,12 +238,14 @@ pub fn longest_stop(limits: &Limits) -> Duration {
     limits.sizes.pause.map_or(EVERYDAY, |it| it.min(EVERYDAY))
 }
 
-/// Returns the outages among these cases that no limits bring in.
-pub fn outages_by_name(cases: &[&str], facts: &Facts) -> Vec<Row> {
+/// Returns the outages that [`Limits::rows`] lacks: those among these cases, and the split brain
+/// with a replica on each side.
+pub fn further_outages(cases: &[&str], limits: &Limits, facts: &Facts) -> Vec<Row> {
     let fits = |row: &Row| row.needs.iter().all(|it| facts.has(*it)) && facts.servers.len() > 2;
     table::ONLY_BY_NAME
         .into_iter()
         .filter(|it| cases.contains(&it.name) && is_outage(it) && fits(it))
+        .chain(table::has_split_brain(&limits.rows(facts), facts).then_some(SPLIT_BRAIN))
         .collect()
 }
 

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use fencepost_core::lean::{Order as _, VecMap};
 use fencepost_product::Need;
-use fencepost_protocols::Purpose;
+use fencepost_protocols::{Purpose, Ttl};
 use fencepost_search::table::EVERYDAY;
 use fencepost_search::{Phase, State};
 use fencepost_world::SimTime;
@@ -70,6 +70,7 @@ pub fn baseline(settings: &Settings, log: &Log) -> Baseline {
         frees_lock: lock.reentries == 0,
         has_unseen_queue: lock.home.is_none() && has_unseen_queue(steps),
         real_lease: None,
+        longest_expiry: longest_expiry(log).filter(|_| log.plan.reading.follows_files),
         facts,
         other_renewals,
         moments,
@@ -91,6 +92,15 @@ pub fn baseline(settings: &Settings, log: &Log) -> Baseline {
         silence: steps.iter().map(|it| it.silent_for).max().unwrap_or_default(),
         steps_of_grant: steps.len() / grants.max(1) as usize,
     }
+}
+
+fn longest_expiry(log: &Log) -> Option<Duration> {
+    let accesses = log.traffic.exchanges.iter().flat_map(|it| &it.request.accesses);
+    let expiries = accesses.filter_map(|it| match it.ttl? {
+        Ttl::After(time) if time <= LONGEST_LEASE => Some(time),
+        _ => None,
+    });
+    expiries.max()
 }
 
 /// Whether the lock passes to a rival at once, on a server whose requests may renew a session.

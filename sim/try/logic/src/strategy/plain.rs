@@ -12,7 +12,6 @@ use fencepost_search::words::result;
 use fencepost_world::judge::Level;
 
 use super::answer::Answer;
-use super::measure::baseline;
 use super::runner::{Judged, RunError, Runner};
 use super::summary::GroupResult;
 use super::verdict::{Scope, verdict};
@@ -35,7 +34,8 @@ pub fn plain(
     let plan = then.with(Faults::InHolds(outages.to_vec()));
     let mut found = verdict(runner, first, (&Scope::Cases(Vec::new()), limits.clone()), &plan)?;
     let has_passed = !found.run.findings.has_failed && found.doubts.is_empty();
-    if has_passed && may_repeat_token(runner, first) {
+    if has_passed && first.log.lock.facts.has(Need::Replicas) {
+        // A token lets a program survive a long pause. But a new master can give that token out again.
         let mut limits = limits.clone();
         limits.sizes.pause = None;
         let (scope, plan) =
@@ -54,12 +54,6 @@ pub fn plain(
         }
     }
     Ok(joined(answer, found, &names))
-}
-
-/// A token lets a program survive a long pause. But a new master can give the token of a paused holder out again.
-fn may_repeat_token(runner: &dyn Runner, first: &Judged) -> bool {
-    let facts = baseline(runner.settings(), &first.log).facts;
-    facts.has(Need::Replicas) && facts.has(Need::Fencing) && !first.log.takes_no_lock()
 }
 
 fn why_no_outages(runner: &dyn Runner, first: &Judged, so_far: &Answer) -> Option<&'static str> {

@@ -97,6 +97,9 @@ fn learn_holds(learnt: &mut Reading, settings: &Settings, log: &Log) {
     let can_turn_to_jobs = !known.infers_jobs
         && (settings.has_load || has_only_data)
         && (has_statements || has_one_server);
+    let has_files = has_own_data && log.host.verifies_file && !has_statements;
+    let has_no_single_lock = lacks_holds && !log.lock.is_asked || has_many_locks;
+    let turns_to_files = has_files && has_no_single_lock && !known.infers_jobs;
     if is_blind(log) && has_data && can_infer_more {
         learnt.infers_holds = true;
         learnt.infers_jobs = infers_jobs;
@@ -104,18 +107,15 @@ fn learn_holds(learnt: &mut Reading, settings: &Settings, log: &Log) {
         // ZooKeeper notes no grant. Without a read at the shop, only its queues show one.
         learnt.follows_queues =
             log.lock.facts.leader_event.is_some() && !uses_shop && !has_statements;
-        // With its data in a file, the traffic has nothing else that shows the work.
-        if !uses_shop && !has_statements && !log.shows_data() {
-            learnt.follows_mark = log.awaited_mark();
-        }
     } else if known.probes_leases && has_statements && has_several_keys {
         // A job queue or a rate limit has many keys with a lease. The statements then say more.
         learnt.probes_leases = false;
         learnt.infers_jobs = true;
-    } else if (lacks_holds || has_many_locks) && can_turn_to_jobs {
+    } else if (lacks_holds || has_many_locks) && can_turn_to_jobs || turns_to_files {
         learnt.infers_holds = true;
         learnt.infers_jobs = true;
         learnt.probes_leases = false;
-        learnt.reads_commands = !has_statements;
+        learnt.reads_commands = !has_statements && can_turn_to_jobs;
+        learnt.follows_files = has_files;
     }
 }

@@ -47,15 +47,23 @@ fn statement_matters(moment: &Moment, row: &Row, purpose: Purpose) -> bool {
 
 fn matters(moment: &Moment, row: &Row, baseline: &Baseline) -> bool {
     match moment.kind.request.purpose() {
+        // No network lies between a copy and its files.
+        _ if moment.kind.request.is_of_file => {
+            moment.kind.phase == Phase::BeforeSending && stops_copy(row)
+        }
         None | Some(Purpose::Unknown | Purpose::Renewal) => step_matters(moment, row, baseline),
         Some(purpose) => statement_matters(moment, row, purpose),
     }
 }
 
+fn stops_copy(row: &Row) -> bool {
+    row.target == Target::Client && matches!(row.act, Act::Pause | Act::Kill)
+}
+
 /// Decides for a line, a renewal, or a request without a known purpose.
 fn step_matters(moment: &Moment, row: &Row, baseline: &Baseline) -> bool {
     let is_of_clock = search::is_of_clock(row.act);
-    let stops_copy = row.target == Target::Client && matches!(row.act, Act::Pause | Act::Kill);
+    let stops_copy = stops_copy(row);
     match moment.kind.phase {
         _ if moment.is_before_keepalive || moment.unread_answers > 0 => {
             row.act == Act::Cut && row.target == Target::Client

@@ -306,7 +306,7 @@ fn weakness(record: &AttemptRecord, settings: &Settings, log: &Log) -> Option<Do
 fn never_came(Attempt { row, moment, .. }: &Attempt) -> Doubt {
     let place = match moment.kind.request.name.as_str() {
         "" => "a grant or a release".to_owned(),
-        request => format!("`{request}`"),
+        _ => moment.kind.request.in_words(),
     };
     doubt(
         format!("The plan begins `{}` at {place}, and that moment did not come.", row.name),

@@ -15,6 +15,7 @@ use fencepost_search::table::{self, ALL_LIMITS, CUT, EVERYDAY, LATE_WRITE, PAUSE
 use fencepost_search::{Goal, Limits, State, Sum, is_of_clock};
 use fencepost_world::judge::{Level, ViolationKind};
 
+use super::gate::further_outages;
 use super::late::LateResults;
 use super::progress::Progress;
 use super::results::{CaseResults, FaultResult};
@@ -54,8 +55,8 @@ pub struct Search<'s> {
     pub first: &'s Judged,
     pub baseline: Arc<Baseline>,
     pub limits: Limits,
-    /// The rows that the user has named, and that no limits bring in.
-    pub by_name: Vec<Row>,
+    /// See [`further_outages`].
+    pub further: Vec<Row>,
     /// See [`cases::with_wait`].
     pub wait_in_outage: Duration,
     /// See [`Runs::is_whole`].
@@ -84,9 +85,9 @@ impl<'s> Search<'s> {
         Self {
             runner,
             first,
+            further: further_outages(&[], &limits, &baseline.facts),
             baseline,
             limits,
-            by_name: Vec::new(),
             wait_in_outage: Duration::ZERO,
             is_whole,
             by_case: Vec::new(),
@@ -124,7 +125,11 @@ impl<'s> Search<'s> {
             self.measure_lease()?;
         }
         let mut rows = self.limits.rows(&self.baseline.facts);
-        rows.extend(&self.by_name);
+        for row in &self.further {
+            // The rows of a case stand together.
+            let place = rows.iter().rposition(|it| it.name == row.name);
+            rows.insert(place.map_or(rows.len(), |it| it + 1), *row);
+        }
         rows.retain(|row| {
             can_try(row) && (only.is_empty() || only.iter().any(|it| it == row.name))
         });

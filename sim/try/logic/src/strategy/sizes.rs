@@ -47,11 +47,18 @@ pub fn until_rival(row: &Row, most: Duration, baseline: &Baseline) -> Vec<Attemp
     let with_each_end = |attempt: Attempt| {
         [Until::RivalWorks, Until::RivalIsDone].map(|until| Attempt { until, ..attempt.clone() })
     };
-    everywhere(&[*row], most, baseline)
-        .into_iter()
-        .filter(|it| can_wait(&it.moment) && is_likely(&it.moment))
-        .flat_map(with_each_end)
-        .collect()
+    let mut all = everywhere(&[*row], most, baseline);
+    all.retain(|it| can_wait(&it.moment) && is_likely(&it.moment));
+    // A rival works on other items at once. It can repeat this one only when its key has expired.
+    let beyond_keys =
+        baseline.longest_expiry.filter(|_| row.act == Act::Pause).into_iter().flat_map(|expiry| {
+            let uses = moments_of(baseline, row).filter(|it| it.kind.request.is_of_file);
+            uses.map(move |it| {
+                Attempt::new(row, Some(expiry + baseline.time_for_rivals()), it)
+                    .with_rival(Arrival::AfterExpiry)
+            })
+        });
+    all.into_iter().flat_map(with_each_end).chain(beyond_keys).collect()
 }
 
 /// Returns the attempts of this size at all moments that matter to the rows.
@@ -59,9 +66,10 @@ pub fn everywhere(rows: &[Row], size: Duration, baseline: &Baseline) -> Vec<Atte
     let mut all = Vec::new();
     for row in rows {
         // fencepost does not see the user's database, so only a pause can make a write late.
-        let is_unseen =
-            row.act == Act::LateWrite && !baseline.uses_shop && baseline.writes.is_none();
-        let row = &if is_unseen { Row { act: Act::Pause, ..*row } } else { *row };
+        let is_late_write = row.act == Act::LateWrite;
+        let is_unseen = is_late_write && !baseline.uses_shop && baseline.writes.is_none();
+        let is_of_file = is_late_write && baseline.writes_only_files();
+        let row = &if is_unseen || is_of_file { Row { act: Act::Pause, ..*row } } else { *row };
         let moments = moments_of(baseline, row).filter(|moment| {
             let is_end_of_hold =
                 moment.kind.phase == Phase::Start && moment.delay == baseline.writes_after;
@@ -79,12 +87,13 @@ pub fn everywhere(rows: &[Row], size: Duration, baseline: &Baseline) -> Vec<Atte
                 ..Attempt::new(row, Some(size), it)
             }));
         }
-        let is_short_late_write = row.act == Act::LateWrite && size <= EVERYDAY;
+        let is_short_late_write = is_late_write && size <= EVERYDAY;
         // A statement takes no virtual time.
         // Two of them overlap inside the server only while it is stalled.
         if is_short_late_write && baseline.writes.is_some() {
             let slow = Row { act: Act::SlowDisk, target: Target::Master, ..*row };
-            let writes = moments_of(baseline, row).filter(|it| it.kind.request.statement.is_some());
+            let writes = moments_of(baseline, row)
+                .filter(|it| it.kind.request.statement.is_some() && !is_of_file);
             all.extend(writes.map(|moment| Attempt::new(&slow, Some(size), moment)));
             all.extend(races::attempts(row, size, baseline));
         }

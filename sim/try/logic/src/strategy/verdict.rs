@@ -17,7 +17,7 @@ use fencepost_world::judge::Level;
 use super::answer::Answer;
 use super::before_writes::{enough_for_rival, try_before_writes};
 use super::free_runs::confirm_pass;
-use super::gate::{longest_stop, outages_by_name, play_rounds};
+use super::gate::{further_outages, longest_stop, play_rounds};
 use super::lost_lock::await_rivals;
 use super::results::CaseResults;
 use super::rounds::Wanted;
@@ -105,7 +105,7 @@ pub fn verdict(
     let is_whole = false;
     let mut search =
         Search::new(runner, first, after.left.clone().unwrap_or_else(|| limits.clone()), is_whole);
-    search.by_name = outages_by_name(cases, &search.baseline.facts);
+    search.further = further_outages(cases, &limits, &search.baseline.facts);
     // `--assume` has such waits among its sums.
     if !cases.is_empty() && after.wait_in_outage.is_none() {
         search.wait_in_outage = longest_stop(&limits);
@@ -113,7 +113,7 @@ pub fn verdict(
     let needs_cuts = then.named().contains(&Named::Partition) && !after.is_complete;
     let has_rows = || {
         needs_cuts
-            || !search.by_name.is_empty()
+            || !search.further.is_empty()
             || !search.limits.rows(&search.baseline.facts).is_empty()
     };
     let needs_attempts = after.left.is_some() && (*scope == Scope::All || has_rows());

@@ -7,12 +7,14 @@
 //! faults    what the faults did     traffic   statements with their answers
 //! zookeeper its requests as statements
 //! work      from a read to its write, if no holder shows
+//! files     the uses of files as statements, if no holder shows
 //! refusals  a command that the simulated Redis lacks
 //! reentries a lock that its copy has failed to free, and takes again
 //! ```
 
 mod commands;
 pub mod faults;
+pub mod files;
 pub mod lock;
 pub mod protocol;
 pub mod recorder;

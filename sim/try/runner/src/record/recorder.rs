@@ -12,6 +12,7 @@ use fencepost_core::shop::ShopRequest;
 use fencepost_protocols::Purpose;
 use fencepost_scenario::backends::protocol::ClientProtocol;
 use fencepost_search::{Phase, State};
+use fencepost_supervisor::FileUse;
 use fencepost_try_logic::log::{ERRORS_OF_COPY, LockCommands, Observations};
 use fencepost_try_logic::schedule::{Activity, Transit};
 use fencepost_try_logic::step::Request;
@@ -20,6 +21,7 @@ use fencepost_world::history::{Event, History, MessageId, Record, RecordId};
 use fencepost_world::live::Live;
 
 use super::commands::command;
+use super::files::Files;
 use super::lock::{Change, LockTracker};
 use super::protocol::{self, Line};
 use super::steps::{Steps, request_of};
@@ -60,6 +62,8 @@ pub struct Recorder {
     data_server: Option<String>,
     /// The reads and writes, if they stand for the holds.
     work: Option<Work>,
+    /// The uses of files, if they count as statements.
+    files: Option<Files>,
 }
 
 /// What the recorder has heard, and can write into the history only in a turn of the world.
@@ -109,11 +113,16 @@ impl Recorder {
             errors_seen: 0,
             data_server: None,
             work: None,
+            files: None,
         }
     }
 
     pub fn reading_commands(self, server: Option<&String>) -> Self {
         Self { data_server: server.cloned(), ..self }
+    }
+
+    pub fn following_files(self, files: Option<Files>) -> Self {
+        Self { files, ..self }
     }
 
     pub fn following_work(self, follows_work: bool) -> Self {
@@ -263,6 +272,21 @@ impl Recorder {
         }
     }
 
+    /// Unless the copies' commands are their jobs, a job begins with the first use of a file after a request.
+    pub fn file_use(&mut self, copy: usize, file_use: FileUse) {
+        let written = (file_use == FileUse::Writes).then(|| (copy, self.lock.borrow().now));
+        self.observations.file_writes.extend(written);
+        let Some(files) = &mut self.files else { return };
+        let (request, is_first) = files.follow(copy, file_use);
+        if is_first && self.data_server.is_none() {
+            self.unnoted.jobs.extend([Activity::Acquired(copy), Activity::Left(copy)]);
+        }
+        match file_use {
+            FileUse::Writes => self.steps.written_file(copy, request, &self.lock.borrow()),
+            _ => self.steps.before(copy, request, &self.lock.borrow()),
+        }
+    }
+
     /// A copy is about to send a request to the shop.
     pub fn before_shop(&mut self, copy: usize, request: ShopRequest) {
         let shop = &self.observations.shop;
@@ -390,10 +414,6 @@ impl Recorder {
                 Note::StockSeen { stock: 1.., .. } if lock.read_early(copy) => {
                     self.activity.extend([Activity::Acquired(copy), Activity::Reads(copy)]);
                 }
-                // A mark has no release. The work is over when its copy asks again.
-                Note::Releasing { .. } if lock.follows_mark => {
-                    self.activity.push(Activity::Left(copy))
-                }
                 Note::OrderPlaced { .. } => {
                     self.activity.push(Activity::Ordered(copy));
                     // Without lines and without a lock on the servers, a hold is the time from a read to its order.
@@ -446,6 +466,7 @@ impl Recorder {
         if let Some(work) = &mut self.work {
             self.unnoted.jobs.extend(work.follow(copy, &sent.message));
         }
+        self.files.iter_mut().for_each(|it| it.hear(copy, &request));
         self.steps.sent(copy, request, sent.connection, history.name(sent.to), &lock);
         if self.has_baseline {
             self.commands.all.extend(command(

@@ -40,6 +40,7 @@ pub fn request_of(protocol: &dyn ClientProtocol, message: &Message) -> Request {
         watches_servers,
         opens_connection: is_of_connection || is_one_of(&["AUTH", "CLIENT", "HELLO"]),
         loads_script: is_one_of(&["SCRIPT"]),
+        is_of_file: false,
         name,
         statement,
     }
@@ -141,6 +142,11 @@ impl Steps {
             let latest = self.copies.entry(copy).or_default();
             (latest.asked, latest.server) = (lock.now, Some(to.to_owned()));
         }
+    }
+
+    pub fn written_file(&mut self, copy: usize, request: Request, lock: &LockTracker) {
+        self.writes += 1;
+        self.add(copy, lock.now, Phase::Sent, request, lock);
     }
 
     pub fn coming(

@@ -7,12 +7,14 @@ use std::process::{Command, ExitStatus};
 use std::time::Duration;
 
 use fencepost_serve::processes::{Control, Launcher, Process, TcpTimers};
+use fencepost_supervisor::FileUse;
 use fencepost_try_logic::log::{CopyReport, LAST_LINES, OutputLine};
 use fencepost_world::SimTime;
 use fencepost_world::history::Event;
 
 use super::environment::Environment;
 use super::hooks::printed;
+use super::supervised::take_file_uses;
 use crate::excerpt;
 use crate::readable::{plain, readable};
 
@@ -97,6 +99,10 @@ impl CopyProcess {
             .filter_map(Process::control)
             .flat_map(Control::take_http_lines)
             .collect()
+    }
+
+    pub fn take_file_uses(&self) -> Vec<FileUse> {
+        self.process.iter().filter_map(Process::control).flat_map(take_file_uses).collect()
     }
 
     pub fn printed(&self) -> String {

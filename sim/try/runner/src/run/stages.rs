@@ -272,6 +272,9 @@ impl<'t> Stages<'t> {
                     self.is_set_up.set(true);
                     if let RunClock::Virtual(supervised) = &harness.clock {
                         supervised.supervisor().watch_writes();
+                        if self.plan.reading.follows_files {
+                            supervised.supervisor().follow_file_uses();
+                        }
                     }
                     Stage::Work
                 }

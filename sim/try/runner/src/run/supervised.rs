@@ -3,6 +3,7 @@
 //! Both run on one thread. The supervisor runs the copies until they all wait, and the world then answers
 //! them at the next half millisecond.
 
+use std::any::Any;
 use std::cell::{RefCell, RefMut};
 use std::collections::BTreeMap;
 use std::os::fd::AsFd as _;
@@ -13,7 +14,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use fencepost_serve::processes::{Control, Launcher, Process, TcpTimers};
-use fencepost_supervisor::{Error, ProgramId, Supervisor};
+use fencepost_supervisor::{Error, FileUse, ProgramId, Supervisor};
 use fencepost_try_logic::time::{TICK, rounded_up};
 use fencepost_world::{Keepalive, SimTime};
 
@@ -201,6 +202,12 @@ fn explained(error: Error, names: &BTreeMap<ProgramId, String>) -> TrialError {
 struct Program {
     shared: Rc<RefCell<Shared>>,
     id: ProgramId,
+}
+
+/// Only a supervised program has any.
+pub fn take_file_uses(control: &dyn Control) -> Vec<FileUse> {
+    let own = (control as &dyn Any).downcast_ref::<Program>();
+    own.map(|it| it.shared.borrow_mut().supervisor.take_file_uses(it.id)).unwrap_or_default()
 }
 
 impl Control for Program {

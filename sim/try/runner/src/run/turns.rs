@@ -83,6 +83,9 @@ impl Harness<'_> {
                 self.recorder.calls.follow(copy, socket, &line, world.now());
             }
         }
+        for (copy, process) in self.copies.processes.iter().enumerate() {
+            process.take_file_uses().into_iter().for_each(|it| self.recorder.file_use(copy, it));
+        }
         let mut lines = Lines::read(&mut self.copies.processes, world.now());
         while let Some((copy, output)) = lines.next() {
             match output {

@@ -41,6 +41,7 @@ use super::supervised::Supervised;
 use super::wiring::Wiring;
 use crate::error::TrialError;
 use crate::numbers::{COMMANDS_NODE, port_of_copy};
+use crate::record::files::Files;
 use crate::record::recorder::Recorder;
 use crate::servers::data::Prepared;
 
@@ -242,6 +243,7 @@ impl Means<'_> {
             Ok(CopyProcess::new(name.clone(), command, script.is_some(), variables, launcher))
         });
         let processes = processes.collect::<Result<_, TrialError>>()?;
+        let first_server = self.given.servers.facts.servers.first();
         let harness = Harness {
             scheduler: Scheduler::new(self.given, plan, time),
             recorder: Recorder::new(
@@ -250,8 +252,9 @@ impl Means<'_> {
                 wiring.lock,
                 plan.series().is_some() || plan.rounds().is_some(),
             )
-            .reading_commands(
-                self.given.servers.facts.servers.first().filter(|_| plan.reading.reads_commands),
+            .reading_commands(first_server.filter(|_| plan.reading.reads_commands))
+            .following_files(
+                first_server.filter(|_| plan.reading.follows_files).cloned().map(Files::beside),
             )
             .following_work(plan.reading.follows_work),
             links: Links { sockets, gateway: wiring.gateway, ports, guard, servers },

@@ -56,12 +56,15 @@ const SOMETIMES: &[(c_long, u8, SeccompCmpOp, c_int)] = &[
     (SYS_prctl, 0, Eq, PR_SET_DUMPABLE),
 ];
 
-pub fn compile() -> io::Result<BpfProgram> {
-    build().map_err(io::Error::other)
+/// These calls stop only in a program whose pages the supervisor follows.
+pub const OF_PAGES: &[c_long] = &[SYS_pread64, SYS_pwrite64];
+
+pub fn compile(follows_pages: bool) -> io::Result<BpfProgram> {
+    build(if follows_pages { OF_PAGES } else { &[] }).map_err(io::Error::other)
 }
 
-fn build() -> Result<BpfProgram, BackendError> {
-    let mut rules: BTreeMap<_, _> = ALWAYS.iter().map(|&call| (call, Vec::new())).collect();
+fn build(further: &[c_long]) -> Result<BpfProgram, BackendError> {
+    let mut rules = BTreeMap::from_iter(ALWAYS.iter().chain(further).map(|&it| (it, Vec::new())));
     for (call, index, comparison, value) in SOMETIMES.iter().cloned() {
         let condition =
             SeccompCondition::new(index, SeccompCmpArgLen::Dword, comparison, value as u64)?;

@@ -76,6 +76,7 @@ pub struct Supervisor {
     folders: Folders,
     watch: Option<Watch>,
     writes: Option<Writes>,
+    follows_file_uses: bool,
     round: Round,
     page: Option<Page>,
     offer: Option<Offer>,
@@ -119,6 +120,7 @@ impl Supervisor {
             folders: Folders::default(),
             watch: None,
             writes: None,
+            follows_file_uses: false,
             round: Round::default(),
             page: Page::new(),
             offer: None,
@@ -147,7 +149,7 @@ impl Supervisor {
         output: BorrowedFd<'_>,
         ports: &[(u16, u16)],
     ) -> io::Result<ProgramId> {
-        self.start_as(Role::Client, command, output, ports)
+        self.start_as(Role::Client { follows_pages: self.follows_pages() }, command, output, ports)
     }
 
     /// Starts a server whose data the caller throws away, as the user and the group with this id.
@@ -175,6 +177,7 @@ impl Supervisor {
     ) -> io::Result<ProgramId> {
         let id = ProgramId(self.programs.len());
         let printed = Output::new(output)?;
+        let is_server = matches!(role, Role::Server { .. });
         let tracee = start::launch(role, command, output)?;
         let mut random = ChaCha8Rng::seed_from_u64(self.seed);
         // Stream 0 draws the order of threads.
@@ -194,7 +197,8 @@ impl Supervisor {
             ports: ports.to_vec(),
             connections: 0,
             listens: false,
-            is_server: role != Role::Client,
+            is_server,
+            file_uses: self.new_file_uses().filter(|_| !is_server),
             stalled_until: 0,
             synced_answers: Vec::new(),
             first_answers: Vec::new(),

@@ -7,8 +7,9 @@ use std::io;
 use std::time::Duration;
 
 use super::Supervisor;
-use super::calls::{Call, Step, is_restart};
+use super::calls::{Call, FILE_WAIT, Step, is_restart};
 use super::clock::{MICROSECOND, Nanos, nanos};
+use super::filter::OF_PAGES;
 use super::table::{Awaited, Next, State, Thread, ThreadId};
 use super::tracee::{Stop, Tracee};
 use super::watchdog::{Finding, LONGEST_HANG, SHORTEST_QUOTA};
@@ -149,9 +150,15 @@ impl Supervisor {
 
     /// Counts a call. Returns the state in which the thread must wait before it makes the call.
     pub(super) fn hold_back(&mut self, call: &Call) -> Option<State> {
+        let begins_use = self.note_file_use(call);
+        // They stop only in some runs of a program, and must not change those.
+        if OF_PAGES.contains(&call.number) {
+            return None;
+        }
         let on_file = self.is_on_file(call);
-        if let Some(doublings) = self.count_call(call.thread, call.number, on_file) {
-            let deadline = self.programs[call.program.0].clock.after(self.now, delay(doublings));
+        let of_spin = self.count_call(call.thread, call.number, on_file).map(delay);
+        if let Some(wait) = of_spin.max(begins_use.then_some(FILE_WAIT)) {
+            let deadline = self.programs[call.program.0].clock.after(self.now, wait);
             return Some(State::Waiting(Awaited::Delay(Next::Enter), Some(deadline)));
         }
         if self.round.calls_in_turn >= CALLS_IN_A_TURN {

@@ -35,7 +35,7 @@ pub fn await_launches() {
 /// See [`Supervisor::start_server`](super::Supervisor::start_server).
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Role {
-    Client,
+    Client { follows_pages: bool },
     Server { user: Option<u32> },
 }
 
@@ -44,8 +44,8 @@ pub fn probe() -> Result<(), Error> {
     let attempt = || {
         let null = File::options().write(true).open("/dev/null")?;
         // The child ends before the first instruction of this program.
-        let child =
-            launch(Role::Client, &Command::new("/proc/self/exe"), std::os::fd::AsFd::as_fd(&null))?;
+        let role = Role::Client { follows_pages: false };
+        let child = launch(role, &Command::new("/proc/self/exe"), std::os::fd::AsFd::as_fd(&null))?;
         let memory = child.registers().and_then(|registers| child.read_u64(registers.rsp));
         child.kill_and_reap();
         memory.ok_or_else(|| io::Error::other("process_vm_readv is not allowed"))
@@ -134,7 +134,7 @@ impl Plan {
             arguments: arguments.map(c_string).collect::<io::Result<_>>()?,
             environment: lines.map(|line| c_string(&line)).collect::<io::Result<_>>()?,
             folder: command.get_current_dir().map(|path| c_string(path.as_os_str())).transpose()?,
-            filter: filter::compile()?,
+            filter: filter::compile(role == Role::Client { follows_pages: true })?,
         })
     }
 
@@ -221,7 +221,8 @@ impl Plan {
 }
 
 fn environment(role: Role, command: &Command) -> BTreeMap<OsString, OsString> {
-    let mut variables: BTreeMap<_, _> = env::vars_os().filter(|_| role == Role::Client).collect();
+    let is_client = matches!(role, Role::Client { .. });
+    let mut variables: BTreeMap<_, _> = env::vars_os().filter(|_| is_client).collect();
     for (name, value) in command.get_envs() {
         match value {
             Some(value) => variables.insert(name.to_owned(), value.to_owned()),
@@ -232,7 +233,7 @@ fn environment(role: Role, command: &Command) -> BTreeMap<OsString, OsString> {
     // after the pid, and made-up pids are the same in parallel runs.
     add_option(&mut variables, "JAVA_TOOL_OPTIONS", "-XX:-UsePerfData");
     // The search for leaks at the end of a program would trace it, and a process has only one tracer.
-    if role == Role::Client {
+    if is_client {
         add_option(&mut variables, "LSAN_OPTIONS", "detect_leaks=0");
     }
     variables

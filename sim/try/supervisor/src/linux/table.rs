@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use rand_chacha::ChaCha8Rng;
 
-use super::calls::{Call, Exit, FutexWait, Output, PosixTimer, Repeat, Timer, TimerFd};
+use super::calls::{Call, Exit, FileUses, FutexWait, Output, PosixTimer, Repeat, Timer, TimerFd};
 use super::clock::{Clock, Deadline, Nanos};
 use super::descriptors::Descriptor;
 use super::readiness::Interest;
@@ -41,6 +41,8 @@ pub struct Program {
     /// It has bound a Unix socket, to which the caller may connect.
     pub listens: bool,
     pub is_server: bool,
+    /// See [`Supervisor::follow_file_uses`](super::Supervisor::follow_file_uses).
+    pub file_uses: Option<FileUses>,
     /// See [`Supervisor::stall`](super::Supervisor::stall).
     pub stalled_until: Nanos,
     /// See [`Supervisor::take_synced_answers`](super::Supervisor::take_synced_answers).

@@ -104,8 +104,7 @@ impl<'l> Work<'l> {
     fn of(job: &Job, roles: &Roles, log: &'l Log) -> Self {
         let all = job.exchanges.iter().map(|it| &log.traffic.exchanges[*it]);
         let before_write = all.clone().take_while(|it| roles.of(&it.request) != Role::Write);
-        let take = before_write.clone().filter(|it| roles.of(&it.request) == Role::Take);
-        let take = take.filter(|it| !roles.other_keys.is_on_any(&it.request));
+        let take = before_write.clone().filter(|it| roles.takes_lock(&it.request));
         let grant = take.clone().filter(|it| it.is_granted()).last();
         // A job that only waits for its lock has not begun.
         let since = take.last().map(|last| grant.unwrap_or(last).sent);

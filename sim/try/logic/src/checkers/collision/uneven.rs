@@ -286,7 +286,8 @@ Self::named(mistake::FAILED_RENEWAL, summary, &sides, &against, log)
     /// Returns the order of which a copy has committed only a part, if the only fault of the run
     /// has cut it off there.
     pub fn of_half_order(settings: &Settings, log: &Log) -> Option<Self> {
-        let baseline = &log.plan.series()?.baseline;
+        // Nothing shows what a write to a file has changed.
+        let baseline = &log.plan.series().filter(|_| !log.plan.reading.follows_files)?.baseline;
         let [record] = &log.made[..] else { return None };
         let step = &log.steps[record.step];
         let begins = record.began + record.attempt.moment.delay;

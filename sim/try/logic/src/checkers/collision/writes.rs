@@ -31,9 +31,10 @@ impl Collision {
         let is_read = |it: &&Exchange| {
             log.is_verified(it) || chosen.is_some_and(|raise| it.names(raise.place))
         };
+        let asks_server = log.host.verify_reads.is_none_or(|it| it.server);
         // A command that asks the service names no key and no table.
         let read = Vec::from_iter(all.iter().copied().filter(is_read));
-        let mut writes = if read.is_empty() { all } else { read };
+        let mut writes = if read.is_empty() && asks_server { all } else { read };
         let (summary, write) = match chosen {
             Some(raise) => {
                 let place = writes.iter().position(|it| ptr::eq(*it, raise.write))?;

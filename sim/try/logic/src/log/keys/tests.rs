@@ -1,5 +1,8 @@
+use std::time::Duration;
+
 use fencepost_protocols::family_of_key;
 
+use crate::log::Exchange;
 use crate::testing::{commands, with};
 
 const LOCKED: &str = "# SET lock @ NX PX 9 / # INCR sold -> 1 / # DEL lock -> 1";
@@ -67,16 +70,16 @@ fn a_key_that_stays_is_a_mark_unless_it_is_the_only_lock_and_has_an_owner_or_blo
 }
 
 #[test]
-fn a_mark_is_awaited_if_the_copies_ask_until_they_get_it_again() {
-    let refused = "2 SET k 1 NX PX 9 -> nil";
-    for (job, is_awaited) in [
-        (format!("# SET k 1 NX PX 9 / {refused}"), true),
-        (format!("# SET k 1 NX PX 9 / {refused} / 2 INCR sold -> 1"), false),
-        ("# SET k 1 NX PX 9".to_owned(), false),
-        ("# SET k:% 1 NX PX 9 / 2 SET k:% 1 NX PX 9 -> nil".to_owned(), false),
-    ] {
-        let log = with(commands(&jobs(&job)), |it| it.plan.reading.other_keys = it.other_keys());
-        assert_eq!(log.awaited_mark(), is_awaited.then(|| family_of_key("k")), "{job}");
+fn a_copy_that_writes_the_file_of_verify_has_gone_on_past_a_key() {
+    let text = format!("1 SET k 25 NX EX 9 / {}", jobs("# GET k -> 25"));
+    for (writes, is_verified, is_data) in [(6, true, true), (6, false, false), (0, true, false)] {
+        let log = with(commands(&text), |log| {
+            let after = |it: &Exchange| (it.copy, it.sent + Duration::from_nanos(1));
+            let looks = log.traffic.exchanges[1..].iter().take(writes);
+            log.observations.file_writes = looks.map(after).collect();
+            log.host.verifies_file = is_verified;
+        });
+        assert_eq!(log.other_keys().data.contains(&family_of_key("k")), is_data, "{writes}");
     }
 }
 

@@ -89,7 +89,6 @@ pub struct LockTracker {
     /// See [`Reading`].
     pub infers_holds: bool,
     pub infers_jobs: bool,
-    pub follows_mark: bool,
     follows_queues: bool,
     other_keys: OtherKeys,
 }
@@ -165,16 +164,12 @@ impl LockTracker {
         };
         let Reading { infers_holds, infers_jobs, follows_queues, .. } = *reading;
         let copies = nodes.map(client).collect();
-        let mut other_keys = reading.other_keys.clone();
-        other_keys.marks.retain(|it| Some(*it) != reading.follows_mark);
-        let follows_mark = reading.follows_mark.is_some();
         Self {
             copies,
             infers_holds,
             infers_jobs,
-            follows_mark,
             follows_queues,
-            other_keys,
+            other_keys: reading.other_keys.clone(),
             ..Self::default()
         }
     }

@@ -7,6 +7,7 @@
 //! by its usual rules.
 
 mod addresses;
+mod file_uses;
 mod folders;
 mod futex;
 mod io;
@@ -24,6 +25,7 @@ mod random;
 mod signals;
 mod socket_files;
 mod sources;
+mod sqlite;
 mod step;
 mod time;
 mod timers;
@@ -31,6 +33,7 @@ mod writes;
 
 use libc::*;
 
+pub use self::file_uses::{FileUses, WAIT as FILE_WAIT};
 pub use self::folders::Folders;
 pub use self::futex::FutexWait;
 pub use self::io::MOST_BUFFERS;
@@ -144,6 +147,9 @@ impl Supervisor {
                 Step::Done
             }
             SYS_getrandom => Step::Answer(self.fill(call, call.arguments[0], call.arguments[1])?),
+            SYS_pread64 | SYS_pwrite64 => self.note_page(call),
+            // SQLite then reads its pages one by one.
+            SYS_mmap if self.maps_watched_database(call) => Step::fail(ENODEV),
             SYS_mmap | SYS_mremap | SYS_brk => self.place(call),
             // Programs fall back to older calls. `rseq` would show the real core.
             SYS_io_uring_setup | SYS_futex_waitv | SYS_rseq => Step::fail(ENOSYS),

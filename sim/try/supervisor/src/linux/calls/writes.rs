@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
 use super::Call;
+use super::sqlite::{Beside, Pages, database_of};
 use crate::linux::Supervisor;
 
 pub struct Writes {
@@ -15,6 +16,8 @@ pub struct Writes {
     opened: BTreeMap<PathBuf, u32>,
     /// These files in their true folders, each with its writer, and as that writer has found it.
     files: BTreeMap<(PathBuf, usize), Stamp>,
+    /// Those that are databases of SQLite, as their first writer has found them.
+    databases: BTreeMap<PathBuf, Option<Pages>>,
 }
 
 /// The time of a file's last change. `None` if it is missing or empty.
@@ -27,14 +30,13 @@ fn stamp(file: &Path) -> Stamp {
 impl Writes {
     /// Returns each file that its writer has changed or removed, with that writer.
     ///
-    /// SQLite opens its database for writing even to read it, and its readers update the index of its log.
+    /// SQLite opens its files for writing even to read them.
     fn changed(&self) -> impl Iterator<Item = &(PathBuf, usize)> {
-        let has_changed = |file: &Path, before: Stamp| {
-            let name = file.as_os_str().as_encoded_bytes();
-            let is_of_sqlite = [&b"-wal"[..], b"-journal"].iter().any(|it| name.ends_with(it));
+        let has_changed = |file: &Path, before: Stamp| match database_of(file).1 {
+            Some(Beside::Index) => false,
             // An empty file can be data, as a ticket or a mark is.
-            let is_new_or_gone = before.is_none() && !is_of_sqlite;
-            !name.ends_with(b"-shm") && (is_new_or_gone || stamp(file) != before)
+            None if before.is_none() => true,
+            _ => stamp(file) != before,
         };
         self.files.iter().filter(move |(it, before)| has_changed(&it.0, **before)).map(|it| it.0)
     }
@@ -47,6 +49,7 @@ impl Supervisor {
             first: self.programs.len(),
             opened: BTreeMap::new(),
             files: BTreeMap::new(),
+            databases: BTreeMap::new(),
         });
     }
 
@@ -84,6 +87,15 @@ impl Supervisor {
             || gone.iter().any(may_be_renamed)
     }
 
+    /// Returns the first pages of the database to which a file belongs, if a watched program has opened it.
+    pub(super) fn pages_of(&self, file: &Path) -> Option<&Pages> {
+        self.writes.as_ref()?.databases.get(database_of(file).0)?.as_ref()
+    }
+
+    pub(super) fn has_databases(&self) -> bool {
+        self.writes.iter().flat_map(|it| it.databases.values()).any(Option::is_some)
+    }
+
     /// `index` is that of the argument with the path.
     pub(super) fn note_write(&mut self, call: &Call, index: usize) {
         let Some(writes) = self.writes.as_mut().filter(|it| call.program.0 >= it.first) else {
@@ -91,13 +103,12 @@ impl Supervisor {
         };
         let opens = matches!(call.number, libc::SYS_open | libc::SYS_openat);
         if opens
-            && call.arguments[index + 1] as i32 & (libc::O_ACCMODE | libc::O_CREAT)
-                != libc::O_RDONLY
+            && call.opens_to_write(index)
             && let Some((folder, path)) = call.file(index)
         {
-            if let Some((folder, name)) = folder_of(&folder.join(&path)).zip(path.file_name()) {
-                let file = (folder.join(name), call.program.0);
-                writes.files.entry(file).or_insert_with_key(|it| stamp(&it.0));
+            if let Some(file) = true_path(&folder.join(&path)) {
+                writes.databases.entry(file.clone()).or_insert_with_key(|it| Pages::of(it));
+                writes.files.entry((file, call.program.0)).or_insert_with_key(|it| stamp(&it.0));
             }
             *writes
                 .opened
@@ -105,6 +116,11 @@ impl Supervisor {
                 .or_default() += 1;
         }
     }
+}
+
+/// Returns a file in its true folder. It need not exist.
+pub fn true_path(file: &Path) -> Option<PathBuf> {
+    Some(folder_of(file)?.join(file.file_name()?))
 }
 
 /// `None` for Python's compiled modules. Only the first run writes them.
