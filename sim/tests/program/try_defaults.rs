@@ -154,7 +154,8 @@ fn a_split_brain_with_a_replica_on_each_side_defeats_wait() {
     };
     let servers = "--on=sentinel --set=backend.replicas=3 --set=down-after-milliseconds=3000";
     let report = tried(&format!("{servers} --copies=2 --faults=master-cut-off --save-plan"));
-    assert!(report["plan"].to_string().contains("a replica and the holder stay"), "{report:#}");
+    let saved = fs::read_to_string(&plan).expect("a plan");
+    assert!(saved.contains("a replica and the holder stay"), "{saved}");
     assert_eq!([&report["level"], &tried("--plan")["level"]], ["loses-data"; 2], "{report:#}");
 }
 

@@ -64,8 +64,9 @@ pub fn try_before_writes(
 fn add_to_pass(pass: &mut Answer, search: &Search<'_>, results: &[FaultResult]) {
     let judged = Vec::from_iter(results.iter().filter(|it| it.doubt.is_none()));
     // A leader keeps its lock, so a run of named faults has no new hold for the second one.
+    // The uses of a file give it no hold at all.
     let is_made = |named: Named| judged.iter().any(|it| it.attempt.row.name == named.name());
-    if search.baseline.uses_shop
+    if (search.baseline.uses_shop || pass.run.log.plan.reading.follows_files)
         && search.obstacle.is_none()
         && pass.run.log.never_began().all(is_made)
     {
