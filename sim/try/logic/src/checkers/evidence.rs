@@ -2,12 +2,11 @@
 //!
 //! For example, a service answers each request with 403, or rolls back each order.
 //! `--verify` then passes on untouched data, so the run gets a doubt.
-//! Writes to a file count only in a run that follows the uses of files.
+//! Writes to files count if `--verify` reads one.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_protocols::{Purpose, Request, Unreadable};
-use fencepost_search::Phase;
 
 use super::collision::Fencing;
 use super::findings::{Doubt, Evidence, doubt};
@@ -62,11 +61,9 @@ pub fn evidence(settings: &Settings, log: &Log) -> Evidence {
         writes += 1;
         meetings += u64::from(has_met);
     }
-    let to_files = log.steps.iter().filter(|it| it.kind.request.is_of_file);
-    let writers =
-        Vec::from_iter(to_files.filter(|it| it.kind.phase == Phase::Sent).map(|it| it.copy));
-    writes += writers.len() as u64;
-    meetings += writers.windows(2).filter(|it| it[0] != it[1]).count() as u64;
+    let to_files = if log.host.verifies_file { &log.observations.file_writes[..] } else { &[] };
+    writes += to_files.len() as u64;
+    meetings += to_files.windows(2).filter(|it| it[0].0 != it[1].0).count() as u64;
     let attempts = log.made.iter().filter(|it| it.has_target()).count();
     let faults = (attempts + log.rounds.played.len()) as u64;
     let fencing = log.rounds.played.iter().map(|it| Fencing::of(it, settings, log)).sum();

@@ -7,7 +7,8 @@
 //! | take it, and leave it | a mark, such as an idempotency key. It can refuse a job, and has no holder. |
 //!
 //! A lock whose release is missing looks like a mark. It still counts if the program has no other
-//! lock, and its value names its owner or the copies never get past it. If the copies print
+//! lock, and its value names its owner or the copies never get past it. But one key that only
+//! expires is a rate limit, unless its taker tries to remove something. If the copies print
 //! `fencepost: acquired`, the lock is the key for which they print that.
 //!
 //! The keys of all items count together, as one [family](family_of_key).
@@ -31,6 +32,10 @@ struct Usage<'l> {
     /// The grants of each key by each server.
     grants: BTreeMap<(&'l str, &'l str), usize>,
     given_back: usize,
+    /// How often its taker has then removed a key that no request sets, as a misspelt release does.
+    stray_removals: usize,
+    /// Whether any request for it is no insert with an expiry.
+    has_other_requests: bool,
     /// Whether a script other than a release names it.
     has_script: bool,
     /// The plain writes that are neither an insert nor a removal: those that count the key up or
@@ -59,6 +64,8 @@ struct Recent<'l> {
     missed: Option<&'l str>,
     /// The family in which it has found a key, and whether by a refusal.
     found: Option<(u64, bool)>,
+    /// The family of its last grant, until it removes a key.
+    taken: Option<u64>,
 }
 
 impl Usage<'_> {
@@ -107,7 +114,10 @@ impl Usage<'_> {
     }
 
     fn may_be_unreleased_lock(&self, copies: usize) -> bool {
-        self.keeps_copies_out() && (self.names_owner() || self.is_granted_seldom(copies))
+        let has_tried_release = 2 * self.stray_removals > self.granted();
+        let only_expires = self.askers.len() == 1 && !self.has_other_requests;
+        let is_like_lock = self.names_owner() || self.is_granted_seldom(copies);
+        self.keeps_copies_out() && (has_tried_release || is_like_lock && !only_expires)
     }
 }
 
@@ -158,6 +168,9 @@ fn usages<'l>(log: &'l Log) -> BTreeMap<u64, Usage<'l>> {
     let is_work = |it: &&Exchange| {
         !it.request.is_of_connection() && it.request.control.is_none() && it.has_succeeded()
     };
+    let sets = exchanges.iter().filter(|it| it.request.may_write() && !it.removes_key());
+    let set_families =
+        BTreeSet::from_iter(sets.filter_map(key_of).map(|it| family_of_key(&it.place)));
     for exchange in exchanges.iter().filter(is_work) {
         let own = recent.entry(exchange.copy).or_default();
         let access = key_of(exchange);
@@ -176,6 +189,11 @@ fn usages<'l>(log: &'l Log) -> BTreeMap<u64, Usage<'l>> {
             && Some(found) != family
         {
             all.entry(found).or_default().pass(is_refusal);
+        }
+        if let Some(taken) = own.taken.take_if(|_| exchange.removes_key()) {
+            let is_stray = family.is_some_and(|it| !set_families.contains(&it));
+            all.entry(taken).or_default().stray_removals +=
+                usize::from(is_stray && !exchange.has_written());
         }
         if let Some((access, family)) = access.zip(family) {
             let takers = takers.entry(&access.place).or_default();
@@ -207,6 +225,7 @@ impl<'l> Usage<'l> {
         let value = access.columns.first().map(|(_, value)| value.as_deref());
         let is_insert = access.is_insert && name.starts_with("set");
         self.has_script |= request.is_script() && role != Role::Release;
+        self.has_other_requests |= !is_insert || access.ttl.is_none();
         if is_insert {
             let value = value.flatten().unwrap_or_default();
             self.inserts += 1;
@@ -219,6 +238,7 @@ impl<'l> Usage<'l> {
             if exchange.has_written() {
                 *self.grants.entry((key, server)).or_default() += 1;
                 takers.insert(server, *copy);
+                own.taken = Some(family_of_key(key));
             } else if !has_taken {
                 self.refusals.all += 1;
                 own.found = Some((family_of_key(key), true));

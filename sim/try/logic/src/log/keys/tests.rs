@@ -62,7 +62,11 @@ fn a_key_that_stays_is_a_mark_unless_it_is_the_only_lock_and_has_an_owner_or_blo
         (jobs("# SET k:% 1 NX EX 9 / # INCR sold -> 1"), "mark"),
         (jobs(&format!("# SET k:1 @ NX EX 9 / {LOCKED}")), "mark"),
         ("1 SET k:1 1 NX / 2 SET k:1 1 NX -> nil / 2 INCR sold -> 1".to_owned(), "mark"),
-        (jobs("# SET k:1 @ NX EX 9 / # INCR sold -> 1"), "lock"),
+        (jobs("# SET k:1 @ NX EX 9 / # INCR sold -> 1"), "mark"),
+        (jobs("# SET k:1 @ NX EX 9 / # INCR sold -> 1 / # PEXPIRE k:1 9 -> 1"), "lock"),
+        (jobs("# SET k:1 1 NX EX 9 / # INCR sold -> 1 / # DEL kk -> 0"), "lock"),
+        (jobs("# SET k:1 1 NX EX 9 / # SET kk 1 / # DEL kk -> 0"), "mark"),
+        (format!("1 SET k 1 NX / {refused}").replace(" k 1 NX", " k:1 1 NX EX 9"), "mark"),
         (format!("1 SET k 1 NX / {refused}").replace(" k ", " k:1 "), "lock"),
     ] {
         assert_eq!(kind(&text, None, "k:1"), expected, "{text}");

@@ -6,7 +6,7 @@
 use std::path::{Path, PathBuf};
 
 use super::sources::has_changed;
-use super::sqlite::{Beside, begins_transaction, database_of, prepares_write};
+use super::sqlite::{Beside, begins_transaction, database_of, is_database, prepares_write};
 use super::writes::true_path;
 use super::{Call, path_index};
 use crate::linux::Supervisor;
@@ -87,7 +87,7 @@ impl Supervisor {
             Ok(known) => known.is_file() && (call.opens_to_write(index) || has_changed(&known)),
             Err(_) => call.opens_to_write(index),
         };
-        let is_of_sqlite = database_of(&file).1.is_some() || self.pages_of(&file).is_some();
+        let is_of_sqlite = database_of(&file).1.is_some() || is_database(&file);
         (is_data && !is_of_sqlite).then_some(file)
     }
 }

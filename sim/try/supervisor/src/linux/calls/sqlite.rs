@@ -68,6 +68,10 @@ fn locked_byte(call: &Call, kind: i32) -> Option<u64> {
     (i32::from(asked) == kind && length == 1).then_some(start)
 }
 
+pub fn is_database(file: &Path) -> bool {
+    file.is_file() && read_at(file, 0, MAGIC.len()).is_some_and(|it| it == MAGIC)
+}
+
 /// The pages that a database had at one time.
 pub struct Pages {
     size: usize,
