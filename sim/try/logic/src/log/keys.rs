@@ -34,7 +34,7 @@ struct Usage<'l> {
     given_back: usize,
     /// How often its taker has then removed a key that no request sets, as a misspelt release does.
     stray_removals: usize,
-    /// Whether any request for it is no insert with an expiry.
+    /// Whether the copies do more than to insert it with an expiry, and to ask for the time that is left.
     has_other_requests: bool,
     /// Whether a script other than a release names it.
     has_script: bool,
@@ -225,7 +225,7 @@ impl<'l> Usage<'l> {
         let value = access.columns.first().map(|(_, value)| value.as_deref());
         let is_insert = access.is_insert && name.starts_with("set");
         self.has_script |= request.is_script() && role != Role::Release;
-        self.has_other_requests |= !is_insert || access.ttl.is_none();
+        self.has_other_requests |= !(is_insert && access.ttl.is_some() || name.ends_with("ttl"));
         if is_insert {
             let value = value.flatten().unwrap_or_default();
             self.inserts += 1;

@@ -62,7 +62,7 @@ fn a_key_that_stays_is_a_mark_unless_it_is_the_only_lock_and_has_an_owner_or_blo
         (jobs("# SET k:% 1 NX EX 9 / # INCR sold -> 1"), "mark"),
         (jobs(&format!("# SET k:1 @ NX EX 9 / {LOCKED}")), "mark"),
         ("1 SET k:1 1 NX / 2 SET k:1 1 NX -> nil / 2 INCR sold -> 1".to_owned(), "mark"),
-        (jobs("# SET k:1 @ NX EX 9 / # INCR sold -> 1"), "mark"),
+        (jobs("# SET k:1 @ NX EX 9 / # INCR sold -> 1 / # PTTL k:1 -> 8"), "mark"),
         (jobs("# SET k:1 @ NX EX 9 / # INCR sold -> 1 / # PEXPIRE k:1 9 -> 1"), "lock"),
         (jobs("# SET k:1 1 NX EX 9 / # INCR sold -> 1 / # DEL kk -> 0"), "lock"),
         (jobs("# SET k:1 1 NX EX 9 / # SET kk 1 / # DEL kk -> 0"), "mark"),
