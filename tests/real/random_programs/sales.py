@@ -73,6 +73,8 @@ WIDE = [
     Sale(form="worker", feature="reload", flaw="drops-and-reloads"),
     # The number of jobs that a round takes depends on which order it begins with.
     Sale(form="worker", loser="refused", feature="reload", flaw="drops-and-reloads"),
+    # A job that the end of the run cuts off would lose the item that the warm-up has added.
+    Sale(form="worker", loser="refused", feature="reload", flaw="overwrites-at-start", store="redis", work=200, stock=1000),
 ]
 
 

@@ -263,7 +263,12 @@ impl Gateway {
             self.writable.insert(id);
         }
         client.next = Some(next).filter(|it| *it != Decoded::Incomplete);
-        match &client.next {
+        self.peeked(id)
+    }
+
+    /// Returns the message that [`Self::peek`] has found, until it is forwarded.
+    pub fn peeked(&self, id: ClientId) -> Option<&Message> {
+        match &self.clients.get(&id)?.next {
             Some(Decoded::Message(message)) => Some(message),
             _ => None,
         }

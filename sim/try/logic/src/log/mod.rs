@@ -12,6 +12,7 @@ mod keys;
 mod keyspaces;
 mod lock;
 mod observations;
+mod open_jobs;
 mod output;
 mod roles;
 mod rounds;

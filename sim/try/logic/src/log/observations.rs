@@ -6,6 +6,7 @@ use std::time::Duration;
 use fencepost_world::SimTime;
 
 use super::lock::LockState;
+use super::open_jobs::OpenJobs;
 use super::statements::Statements;
 
 #[derive(Clone, Debug, Default)]
@@ -14,6 +15,7 @@ pub struct Observations {
     pub lines: Lines,
     pub shop: ShopUse,
     pub statements: Statements,
+    pub open_jobs: OpenJobs,
     /// Each write of a copy to a file. A write counts once for each opening or transaction.
     pub file_writes: Vec<(usize, SimTime)>,
     /// The first copy that has acted during its pause.

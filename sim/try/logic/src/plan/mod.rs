@@ -32,6 +32,7 @@ pub use self::workload::{
 pub use self::writes::{Orders, Writes};
 pub use self::written::WrittenFault;
 pub use crate::format::is_default;
+use crate::settings::Settings;
 use crate::time::Time;
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -141,6 +142,14 @@ impl Series {
 impl Plan {
     pub fn is_saved(&self) -> bool {
         self.series().is_some_and(Series::is_saved)
+    }
+
+    /// Whether only the requests show where a job ends. A service ends its jobs with its load, rounds
+    /// know theirs, and a planned end has to come at its time.
+    pub fn ends_between_jobs(&self, settings: &Settings) -> bool {
+        let has_own_end = settings.has_load || self.rounds().is_some() || self.ends_at.is_some();
+        let has_holds = self.reading.infers_holds && !self.reading.infers_jobs;
+        settings.has_verify && !has_own_end && !has_holds
     }
 
     #[must_use]

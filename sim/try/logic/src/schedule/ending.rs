@@ -92,6 +92,8 @@ pub struct Schedule<'s> {
     pub time: Time,
     /// When the copies started.
     pub began: SimTime,
+    /// When the run closes, although work is left.
+    pub ends_at: Option<SimTime>,
     pub active: Option<&'s Active>,
     pub made: &'s [AttemptRecord],
     /// Whether a fault still waits for its moment.
@@ -127,7 +129,9 @@ impl Closing {
             step.kind.request.statement.is_some()
                 && view.observations.statements.has_written(step.copy)
         });
-        if !holders.is_empty() || has_job {
+        let has_open_job = view.now < self.since + LAST_WORK
+            && view.running().any(|it| view.observations.open_jobs.has_written(it));
+        if !holders.is_empty() || has_job || has_open_job {
             self.last_held = view.now;
         }
     }
@@ -161,7 +165,7 @@ impl Ending {
         let holders = view.lock.holders();
         let is_verified = schedule.settings.has_verify;
         if self.closing.is_none() {
-            let is_at_planned_end = schedule.plan.ends_at.is_some_and(|at| now >= at);
+            let is_at_planned_end = schedule.ends_at.is_some_and(|at| now >= at);
             let reason = if is_at_planned_end {
                 End::Calm
             } else {

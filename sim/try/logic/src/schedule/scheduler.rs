@@ -190,12 +190,11 @@ impl<'p> Scheduler<'p> {
             Source::AtMoments(it) => (it.has_more(), None),
             // `--verify` would see half a job.
             Source::Late(it) if view.now <= it.over => return None,
-            Source::Late(it) if it.ends_at.is_some_and(|at| view.now >= at) => {
-                return Some(End::Calm);
-            }
             Source::Late(_) | Source::None => (false, None),
         };
+        let early_end = if let Source::Late(it) = &self.source { it.ends_at } else { None };
         let schedule = Schedule {
+            ends_at: early_end.into_iter().chain(self.plan.ends_at).min(),
             settings: self.settings,
             plan: self.plan,
             bounds: &self.bounds,

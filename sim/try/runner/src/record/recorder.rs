@@ -9,7 +9,7 @@ use fencepost_core::machine::NodeId;
 use fencepost_core::message::Message;
 use fencepost_core::note::Note;
 use fencepost_core::shop::ShopRequest;
-use fencepost_protocols::Purpose;
+use fencepost_protocols::{Purpose, Statement};
 use fencepost_scenario::backends::protocol::ClientProtocol;
 use fencepost_search::{Phase, State};
 use fencepost_supervisor::FileUse;
@@ -64,6 +64,8 @@ pub struct Recorder {
     work: Option<Work>,
     /// The uses of files, if they count as statements.
     files: Option<Files>,
+    /// Whether nothing else tells the end of the run where a job ends, unless a copy prints lines.
+    follows_open_jobs: bool,
 }
 
 /// What the recorder has heard, and can write into the history only in a turn of the world.
@@ -114,6 +116,7 @@ impl Recorder {
             data_server: None,
             work: None,
             files: None,
+            follows_open_jobs: false,
         }
     }
 
@@ -123,6 +126,36 @@ impl Recorder {
 
     pub fn following_files(self, files: Option<Files>) -> Self {
         Self { files, ..self }
+    }
+
+    pub fn following_open_jobs(self, follows_open_jobs: bool) -> Self {
+        Self { follows_open_jobs, ..self }
+    }
+
+    /// Returns a request as a part of [`Observations::open_jobs`].
+    fn statement_of_job(&self, message: &Message) -> Option<Statement> {
+        let Observations { lines, shop, .. } = &self.observations;
+        if !self.follows_open_jobs || lines.has_any || shop.is_used {
+            return None;
+        }
+        let request = self.request_of(message);
+        match (request.statement, message) {
+            _ if request.is_ping || request.opens_connection => None,
+            (Some((_, statement)), _) => Some(statement),
+            (None, Message::Redis(words)) => {
+                Some(fencepost_protocols::Request::of_redis(words).statement)
+            }
+            (None, _) => None,
+        }
+    }
+
+    /// Whether a run that closes still passes on this request of a copy.
+    pub fn is_at_work(&mut self, copy: usize, next: Option<&Message>) -> bool {
+        let next = next.and_then(|it| self.statement_of_job(it));
+        let Observations { open_jobs, statements, .. } = &mut self.observations;
+        self.lock.borrow().holds(copy)
+            || open_jobs.goes_on_with(copy, next.as_ref())
+            || next.is_none() && statements.has_written(copy)
     }
 
     pub fn following_work(self, follows_work: bool) -> Self {
@@ -462,6 +495,9 @@ impl Recorder {
             if statement.purpose > Purpose::Session {
                 self.unnoted.statements.push((sent.from, statement.name.clone()));
             }
+        }
+        if let Some(statement) = self.statement_of_job(&sent.message) {
+            self.observations.open_jobs.sent(copy, statement);
         }
         if let Some(work) = &mut self.work {
             self.unnoted.jobs.extend(work.follow(copy, &sent.message));

@@ -146,10 +146,11 @@ impl Harness<'_> {
         let senders = self.links.gateway.borrow_mut().take_senders();
         let mut senders = self.admit_commands(senders, world);
         if self.scheduler.admits_only_holders() {
-            let (lock, jobs) =
-                (self.recorder.lock.borrow(), &self.recorder.observations.statements);
-            senders.retain(|it| {
-                lock.copy(it.0).is_some_and(|it| lock.holds(it) || jobs.has_written(it))
+            let gateway = self.links.gateway.borrow();
+            senders.retain(|(node, ids)| {
+                let copy = self.recorder.lock.borrow().copy(*node);
+                let next = ids.first().and_then(|it| gateway.peeked(*it));
+                copy.is_some_and(|it| self.recorder.is_at_work(it, next))
             });
         }
         for (node, ids) in &senders {

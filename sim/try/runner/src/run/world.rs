@@ -256,6 +256,7 @@ impl Means<'_> {
             .following_files(
                 first_server.filter(|_| plan.reading.follows_files).cloned().map(Files::beside),
             )
+            .following_open_jobs(plan.ends_between_jobs(self.given))
             .following_work(plan.reading.follows_work),
             links: Links { sockets, gateway: wiring.gateway, ports, guard, servers },
             copies: Copies {
