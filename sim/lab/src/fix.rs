@@ -15,6 +15,7 @@ use fencepost_subject::base::without_faults;
 use fencepost_subject::first_failure::{OnRun, first_failure};
 use fencepost_subject::runner::Watch;
 use fencepost_world::judge::ViolationKind;
+use rayon::prelude::*;
 
 use crate::run::{judged, limited};
 use crate::state::Edited;
@@ -89,14 +90,7 @@ pub fn check(
         runs += search(Question { answer: without_faults(answer.clone()), kind, threats }, watch)?;
     }
     at_other_moments(answer, avoids)?;
-    for seed in 0..SEEDS {
-        let other = answer.clone().but(|s| s.seed = seed);
-        let kinds = judged(&other)?.verdict.kinds();
-        if let Some(kind) = avoids.iter().find(|it| kinds.contains(it)) {
-            let why = format!("With seed {seed}, {}", kind.sentence(|row| row.clause));
-            return Err(Refusal { why, run: Some(Box::new(other)) });
-        }
-    }
+    under_other_seeds(answer, avoids)?;
     under_random_faults(answer, [first.1, outcome], &threats, avoids)?;
     let names = Vec::from_iter(threats.iter().map(|it| it.in_words().to_owned()));
     let faults = if names.is_empty() { "no fault".to_owned() } else { list(&names) };
@@ -142,16 +136,34 @@ fn search(question: Question, watch: &Watch) -> Result<u64, Refusal> {
     Ok(runs)
 }
 
+/// Checks all side by side, and returns the refusal of the first in their order.
+fn each<T: Send>(
+    all: Vec<T>,
+    check: impl Fn(T) -> Result<(), Refusal> + Sync,
+) -> Result<(), Refusal> {
+    all.into_par_iter().find_map_first(|it| check(it).err()).map_or(Ok(()), Err)
+}
+
+fn under_other_seeds(answer: &Scenario, avoids: &[ViolationKind]) -> Result<(), Refusal> {
+    each(Vec::from_iter(0..SEEDS), |seed| {
+        let other = answer.clone().but(|s| s.seed = seed);
+        let kinds = judged(&other)?.verdict.kinds();
+        let Some(kind) = avoids.iter().find(|it| kinds.contains(it)) else { return Ok(()) };
+        let why = format!("With seed {seed}, {}", kind.sentence(|row| row.clause));
+        Err(Refusal { why, run: Some(Box::new(other)) })
+    })
+}
+
 /// The search chooses its own buyers, and few of them only read. So each fault of a buyer also strikes the student's own
 /// shop at each kind of message, as a written fault does in a Rust test.
 fn at_other_moments(answer: &Scenario, avoids: &[ViolationKind]) -> Result<(), Refusal> {
     let faults = answer.faults.iter().enumerate();
     for (place, fault) in faults.filter(|it| !moments::clients(answer, it.1).is_empty()) {
         let calm = judged(&answer.clone().but(|s| drop(s.faults.remove(place))))?;
-        for opening in openings(&calm.run.history, answer.opens_after(), &fault.action) {
+        each(openings(&calm.run.history, answer.opens_after(), &fault.action), |opening| {
             let moved = opening.place(fault, Duration::ZERO);
-            avoids_all(answer.clone().but(|s| s.faults[place] = moved), avoids)?;
-        }
+            avoids_all(answer.clone().but(|s| s.faults[place] = moved), avoids)
+        })?;
     }
     Ok(())
 }
@@ -172,12 +184,11 @@ fn under_random_faults(
     let shop = busy(answer, RANDOM_STOCK);
     let drawing = shop.clone().under(&kinds, RANDOM_FAULTS);
     let drawing = drawing.but(|s| s.random_faults.iter_mut().for_each(|it| it.focused = true));
-    for seed in 0..RANDOM_SEEDS {
+    each(Vec::from_iter(0..RANDOM_SEEDS), |seed| {
         let mut faults = drawing.plan(seed);
         faults.retain(|it| threats.contains(&Threat::of(answer, it)));
-        avoids_all(shop.clone().but(|s| (s.faults, s.seed) = (faults, seed)), avoids)?;
-    }
-    Ok(())
+        avoids_all(shop.clone().but(|s| (s.faults, s.seed) = (faults, seed)), avoids)
+    })
 }
 
 fn avoids_all(run: Scenario, avoids: &[ViolationKind]) -> Result<(), Refusal> {

@@ -52,7 +52,7 @@ pub use self::clients::State;
 pub use self::memory::Memory;
 pub use self::moments::{INSTANT, Kind, Moment, Phase, TASKS_TAKE};
 pub use self::place::{ELECTION, Placed, Scene, fault, is_cut, is_of_clock};
-pub use self::search::first_loss::until_first_loss;
+pub use self::search::first_loss::{Pace, until_first_loss};
 pub use self::search::{Depth, Findings, Limits, OnLoss, search};
 pub use self::strategy::case::{Wait, Worst};
 pub use self::strategy::margin::{Goal, Smallest, ladder, narrow, tolerance};

@@ -7,7 +7,7 @@ use fencepost_faults::{Action, FaultLimits, Start};
 use fencepost_scenario::quiet::{self, quietly};
 use fencepost_scenario::scenario::{Outcome, Recipe, Scenario, Shop};
 use fencepost_search::{
-    Experiment, Facts, Limits, Memory, Next, Ran, Subject, TASKS_TAKE, until_first_loss,
+    Experiment, Facts, Limits, Memory, Next, Pace, Ran, Subject, TASKS_TAKE, until_first_loss,
 };
 use fencepost_world::Skips;
 use fencepost_world::history::History;
@@ -45,23 +45,32 @@ pub fn first_failure(
     let base = off_the_first_node(&busy).judged_for(Some(kind));
     let (runner, memory) = (Runner::new(watch, true), Memory::default());
     let (is_renewed, _) = quietly(|| times::is_renewed(&base, &runner));
-    let subject = Sought {
-        simulated: Simulated::new(&base, is_renewed, &runner, &memory),
-        kind,
-        has_tasks: matches!(base.lock, Recipe::Own(_)),
-        note,
-        watch,
-        failed: Mutex::default(),
-    };
+    let simulated = &Simulated::new(&base, is_renewed, &runner, &memory);
+    let has_tasks = matches!(base.lock, Recipe::Own(_));
     let (seeks_stuck, mut judged) = (Level::of([kind]) == Level::GetsStuck, Ok(()));
     // The search cannot change the length of a user's own work.
     let tried = if base.uses_shop() { usize::MAX } else { 1 };
     let holds = times::holds(&busy, busy_hold(&busy, has_own_work), Duration::ZERO, is_renewed);
     for work in holds.into_iter().take(tried) {
-        let has_failed = || !subject.failed().is_empty();
-        judged = judged.and(until_first_loss(&subject, work, limits, seeks_stuck, &has_failed));
-        // Runs that are side by side end in any order.
-        let first = subject.failed().drain(..).min_by_key(|it| (it.0.duration, it.0.to_toml()));
+        let search = |pace| {
+            let failed = Mutex::default();
+            let subject = Sought { simulated, kind, has_tasks, note, watch, pace, failed };
+            let has_failed = || !subject.failed().is_empty();
+            let judged = until_first_loss(&subject, work, limits, seeks_stuck, pace, &has_failed);
+            // Runs that are side by side end in any order.
+            let first = subject.failed().drain(..).min_by_key(|it| (it.0.duration, it.0.to_toml()));
+            (judged, first)
+        };
+        // Which failure the threads meet first is chance. So a second pass chooses it, from the runs that the memory has.
+        let (of_work, first) = match search(Pace::SideBySide) {
+            (_, Some(any)) => {
+                let (judged, first) = search(Pace::InTurn);
+                // A user's code that is not deterministic may fail only once.
+                (judged, first.or(Some(any)))
+            }
+            passed => passed,
+        };
+        judged = judged.and(of_work);
         if first.is_some() {
             return Ok(first);
         }
@@ -71,11 +80,12 @@ pub fn first_failure(
 
 /// A lock for which only one kind of violation is a failure.
 struct Sought<'s> {
-    simulated: Simulated<'s>,
+    simulated: &'s Simulated<'s>,
     kind: ViolationKind,
     has_tasks: bool,
     note: OnRun<'s>,
     watch: &'s Watch,
+    pace: Pace,
     failed: Mutex<Vec<(Scenario, Outcome)>>,
 }
 
@@ -110,15 +120,20 @@ impl Sought<'_> {
         Ok(fails)
     }
 
+    /// The memory keeps no run that ends with this error. So the pass in turn makes a failing run again, and sees it fail.
+    fn goes_on(&self) -> Result<(), String> {
+        let has_failed = self.pace == Pace::SideBySide && !self.failed().is_empty();
+        if has_failed || self.watch.is_stopped() { Err(INTERRUPTED.to_owned()) } else { Ok(()) }
+    }
+
     /// Tells the search that a run has lost data if and only if it fails. Overlaps stay, because they guide the search.
     fn judge(&self, experiment: Experiment, ran: Result<Ran, String>) -> Result<Ran, String> {
-        if self.watch.is_stopped() {
-            return Err(INTERRUPTED.to_owned());
-        }
+        self.goes_on()?;
         let mut ran = ran.or_else(|why| self.confirm(&experiment).and(Err(why)))?;
         let experiment = Experiment { duration: ran.history.end().elapsed(), ..experiment };
         (self.note)(&ran, &|| self.simulated.scenario(&experiment).ok());
         let fails = ran.kinds.contains(&self.kind) && self.confirm(&experiment)?;
+        self.goes_on()?;
         ran.kinds.retain(|kind| Level::of([*kind]) == Level::Overlaps);
         ran.kinds.extend(fails.then_some(ViolationKind::Oversell));
         Ok(Ran { is_exact: true, ..ran })

@@ -7,11 +7,11 @@
 //! It has one pair of base runs, and repeats no near miss. So it can miss a race that `check`
 //! finds.
 
-use std::ops::ControlFlow;
 use std::time::Duration;
 
 use fencepost_product::{Need, Row};
 use fencepost_world::judge::Level;
+use rayon::prelude::*;
 
 use super::{Bases, Depth, Limits, Search};
 use crate::attempt::{Sum, Tally};
@@ -38,7 +38,8 @@ pub fn until_first_loss(
     work: Duration,
     limits: &Limits,
     seeks_stuck: bool,
-    has_failed: &dyn Fn() -> bool,
+    pace: Pace,
+    has_failed: &(dyn Fn() -> bool + Sync),
 ) -> Result<(), String> {
     let usual =
         Conditions { subject, work, opens: subject.facts().opens, settings: &[], faults: &[] };
@@ -52,45 +53,81 @@ pub fn until_first_loss(
     }
     let ends_above = (!seeks_stuck).then_some(Level::GetsStuck);
     let field = Field { ends_above, ..bases.field(subject, limits) };
-    let mut left_out = None;
-    let _ =
-        Search { field, usual, limits, depth, on_loss: &|_| {} }.each_part(&mut |row, worst| {
-            if let Some(why) = worst.tally.failure {
-                left_out.get_or_insert(format!("`{}` is not judged: {why}", row.name));
-            }
-            if has_failed() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
-        });
-    left_out.map_or(Ok(()), Err)
+    let search = Search { field, usual, limits, depth, on_loss: &|_| {} };
+    let parts = search.parts();
+    let run = |(place, part): (usize, &Part)| {
+        let why = (!has_failed()).then(|| search.run(part))?.tally.failure?;
+        Some((place, format!("`{}` is not judged: {why}", part.name())))
+    };
+    let left_out = match pace {
+        Pace::InTurn => parts.iter().enumerate().filter_map(run).min(),
+        // A bridge hands the parts out in their order, so the likely failures still come first.
+        Pace::SideBySide => parts.iter().enumerate().par_bridge().filter_map(run).min(),
+    };
+    left_out.map_or(Ok(()), |(_, why)| Err(why))
+}
+
+/// How a search goes through its parts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Pace {
+    /// The first failure does not depend on the threads. But a thread waits at the end of each batch.
+    InTurn,
+    /// No thread waits. The runs are the same if none of them fails.
+    SideBySide,
+}
+
+/// No part needs the result of another one.
+enum Part {
+    Calm,
+    Sized(Row, Duration),
+    Case(Vec<Row>, Option<Sum>),
+    AllLimits(Sum),
+}
+
+impl Part {
+    fn name(&self) -> &'static str {
+        match self {
+            Self::Calm => NO_FAULT.name,
+            Self::Sized(row, _) => row.name,
+            Self::Case(rows, _) => rows[0].name,
+            Self::AllLimits(_) => ALL_LIMITS.name,
+        }
+    }
 }
 
 impl Search<'_> {
-    /// Runs the parts one after the other, so that the first failure does not depend on the
-    /// threads.
-    fn each_part(&self, done: &mut dyn FnMut(&Row, Worst) -> ControlFlow<()>) -> ControlFlow<()> {
-        done(&NO_FAULT, calm::worst(&self.field, &self.usual))?;
+    fn parts(&self) -> Vec<Part> {
         let (sized, others): (Vec<Row>, Vec<Row>) =
             self.limits.rows(self.facts()).into_iter().partition(table::has_margin);
         let cases = || others.chunk_by(|one, next| one.name == next.name);
         let sized =
-            sized.iter().flat_map(|row| self.sizes(row).into_iter().map(move |size| (row, size)));
+            sized.iter().flat_map(|row| self.sizes(row).into_iter().map(move |size| (*row, size)));
         let (short, long): (Vec<_>, Vec<_>) =
             sized.partition(|(_, size)| *size <= SHORT_LEASES * self.facts().usual_lease());
-        short.into_iter().try_for_each(|(row, size)| done(row, self.at_each_moment(row, size)))?;
-        cases().try_for_each(|rows| done(&rows[0], self.case(rows, None)))?;
-        long.into_iter().try_for_each(|(row, size)| done(row, self.at_each_moment(row, size)))?;
+        let mut parts = vec![Part::Calm];
+        parts.extend(short.into_iter().map(|(row, size)| Part::Sized(row, size)));
+        parts.extend(cases().map(|rows| Part::Case(rows.to_vec(), None)));
+        parts.extend(long.into_iter().map(|(row, size)| Part::Sized(row, size)));
 
         let [pause, cut, clock, late] = [PAUSE, CUT, SERVER_AHEAD, LATE_WRITE]
             .map(|row| self.limits.of(row.name).unwrap_or_default());
         let slow = Sum { pause, cut, late, ..Sum::default() };
         if slow != Sum::default() {
-            done(&ALL_LIMITS, self.orders(Sum { clock, ..slow }, clock))?;
-            let mut with_write = cases().filter(|rows| !ends_client(&rows[0]));
-            with_write.try_for_each(|rows| done(&rows[0], self.case(rows, Some(slow))))?;
+            parts.push(Part::AllLimits(Sum { clock, ..slow }));
+            let with_write = cases().filter(|rows| !ends_client(&rows[0]));
+            parts.extend(with_write.map(|rows| Part::Case(rows.to_vec(), Some(slow))));
         }
-        if self.has_split_brain(&others) {
-            done(&SPLIT_BRAIN, self.case(&[SPLIT_BRAIN], None))?;
+        parts.extend(self.has_split_brain(&others).then(|| Part::Case(vec![SPLIT_BRAIN], None)));
+        parts
+    }
+
+    fn run(&self, part: &Part) -> Worst {
+        match part {
+            Part::Calm => calm::worst(&self.field, &self.usual),
+            Part::Sized(row, size) => self.at_each_moment(row, *size),
+            Part::Case(rows, slow) => self.case(rows, *slow),
+            Part::AllLimits(sum) => self.orders(*sum, sum.clock),
         }
-        ControlFlow::Continue(())
     }
 
     /// Returns the sizes that a margin would try on its way up to the limit.
