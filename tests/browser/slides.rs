@@ -80,7 +80,15 @@ fn keys_a_clicker_and_a_finger_step_and_the_address_follows() {
 #[ignore = "needs chromium and chromedriver"]
 fn the_handout_has_each_slide_with_its_number_and_no_text_below_7_pt() {
     let browser = open(DESK, "");
-    browser.chrome("Emulation.setEmulatedMedia", &json!({"media": "print"}));
+    let colours = |scheme: &str| {
+        let features = json!([{"name": "prefers-color-scheme", "value": scheme}]);
+        browser
+            .chrome("Emulation.setEmulatedMedia", &json!({"media": "print", "features": features}));
+        browser.run(
+            "const { color, backgroundColor } = getComputedStyle(document.body); return [color, backgroundColor]",
+        )
+    };
+    assert_eq!(colours("dark"), colours("light"), "paper is white in dark mode too");
     let flaws = || browser.run(concat!(include_str!("slides.js"), "return flawsOfHandout();"));
     assert_eq!(flaws(), json!([]));
     browser.run("document.querySelector('svg.lanes').style.width = '160mm'");

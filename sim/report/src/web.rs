@@ -10,6 +10,8 @@ pub fn page(title: &str, style: &str, body: &Markup, script: &Markup) -> String 
             head {
                 meta charset="utf-8";
                 meta name="viewport" content="width=device-width, initial-scale=1";
+                // Without it, a browser asks the server for an icon, which the policies of the lab and the site forbid.
+                link rel="icon" href="data:,";
                 title { (title) }
                 style { (PreEscaped(style)) }
             }

@@ -260,7 +260,7 @@ fn the_lessons_are_written_as_a_site_whose_links_and_commands_lead_somewhere() {
     let links = |page: &str| -> Vec<String> {
         let targets = page.split("href=\"").skip(1).filter_map(|rest| rest.split('"').next());
         targets
-            .filter(|target| !target.starts_with("http") && !target.starts_with('#'))
+            .filter(|target| !["http", "#", "data:"].iter().any(|it| target.starts_with(it)))
             .map(str::to_owned)
             .collect()
     };

@@ -33,8 +33,6 @@ pub fn framed(name: &str, page: &str, scripts: Scripts) -> Result<String, String
     );
     let head = html! {
         meta http-equiv="Content-Security-Policy" content=(policy);
-        // Without it, the browser asks for an icon outside of the site's folder.
-        link rel="icon" href="data:,";
         style { (PreEscaped(STYLE)) }
     };
     let links = html! {
