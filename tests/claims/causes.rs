@@ -526,3 +526,80 @@ random_faults = { max = 4, focused = true, on = "servers" }"#;
         ],
     );
 }
+
+fn of_file(file: &str) -> Scenario {
+    Scenario::from_toml("file", file).expect("a scenario")
+}
+
+#[test]
+fn a_fault_that_no_chain_reaches_has_its_effect() {
+    says(
+        &of_file(
+            "seed = 3124000
+             duration = '30s'
+             backend = { kind = 'redis', persistence = 'aof-everysec' }
+             lock = { recipe = 'redis-py', ttl = '4s', stock_in = 'redis' }
+             shop = { stock = 200, buyers = 2, hold = '200ms..900ms', fencing = 'writes', reload = 'when-missing' }
+             random_faults = { max = 4, focused = true, pairs = false }",
+        ),
+        &["also needs a crash of buyer-1, which stopped it after it had got the lock, before it saw the stock."],
+    );
+    says(
+        &of_file(
+            "seed = 3120800
+             duration = '30s'
+             backend = { kind = 'redis-sentinel', down_after = '2s', replicas = 1 }
+             lock = { recipe = 'set-nx-renewed', ttl = '3s', stock_in = 'redis' }
+             shop = { stock = 12, buyers = 4, hold = '200ms..900ms', reload = 'when-sold-out' }
+             random_faults = { max = 2, focused = true, pairs = false }",
+        ),
+        &["also needs a partition of 2.2 s, which held up the messages from redis-1 to redis-2."],
+    );
+    says(
+        &of_corpus("curator-lost-create-unprotected"),
+        &["needs a broken connection, which interrupted the reply from zk-2 to buyer-1."],
+    );
+}
+
+#[test]
+fn a_replica_whose_clock_is_ahead_of_its_masters_ends_a_key_early() {
+    says(
+        &of_file(
+            "seed = 3113213
+             duration = '30s'
+             backend = { kind = 'redis-cluster', node_timeout = '2s' }
+             lock = { recipe = 'redisson', watchdog_timeout = '3s' }
+             shop = { stock = 200, buyers = 4, work = '200ms..700ms', browse = '300ms' }
+             random_faults = { max = 4, focused = true, pairs = false }",
+        ),
+        &[
+            "because a clock jump of 3600 s back on redis-2 put the clock of redis-5 ahead of that of redis-2",
+            "on buyer-4, which made its timers fire early",
+        ],
+    );
+}
+
+#[test]
+fn a_token_that_did_not_grow_has_its_cause_beside_an_item_that_the_store_has_saved() {
+    says(
+        &of_file(
+            "seed = 762
+             backend = { kind = 'redis-cluster', node_timeout = '2s', persistence = 'none', version = 'valkey-9' }
+             lock = { recipe = 'set-nx-plain-del', ttl = '10s', stock_in = 'redis-and-store' }
+             shop = { stock = 1, buyers = 2, hold = '500ms', lease_check = 'before-write', rivals_after = '2s' }
+             faults = [
+               { kind = 'hold-message', when = { event = 'unreplicated-deduction', nth = 1 }, for = '25s', from = 'buyer-2', to = 'redis-1' },
+               { kind = 'partition', at = '12000ms', for = '25s', between = ['buyer-2'] },
+             ]",
+        ),
+        &["The token did not grow at 21.344s: redis-5 had an older counter than redis-2", "violated: token-regression"],
+    );
+}
+
+#[test]
+fn a_grant_outside_of_the_turns_names_the_server_that_has_answered() {
+    says(
+        &of_corpus("redisson-lost-reentrant-lock"),
+        &["57.480s buyer-1 gets the lock again from redis-3."],
+    );
+}

@@ -782,7 +782,10 @@ fn a_broken_connection_does_not_make_the_work_outlast_the_lease() {
     let lock = "recipe = 'set-nx', ttl = '4s', stock_in = 'redis', wait_replicas = 1";
     says(
         &minute(52_018, [QUICK_SENTINELS, lock, ", reload = 'when-missing'"]),
-        &["expired 4 s after the grant, because buyer-1 paused for 8 s.", "!interrupted"],
+        &[
+            "why The key of buyer-1 expired 4 s after the grant, because buyer-1 paused for 8 s. To fail in this way, this \
+           seed also needs a broken connection, which interrupted the reply from redis-1 to buyer-1. faults",
+        ],
     );
 }
 

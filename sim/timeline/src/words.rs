@@ -57,6 +57,15 @@ pub fn target(action: &Action) -> String {
 
 /// Describes a fault by its effect, such as `buyer-1 stops for 15 s`.
 pub fn clause(fault: &Fault) -> String {
+    let size = match fault.action {
+        Action::Delay { by, .. } => format!(" (each takes {} longer)", spaced(by)),
+        Action::SlowDisk { by, .. } => format!(" (an fsync takes {} longer)", spaced(by)),
+        _ => String::new(),
+    };
+    without_size(fault) + &size
+}
+
+fn without_size(fault: &Fault) -> String {
     let lasting = fault.length.map(|length| format!(" for {}", spaced(length))).unwrap_or_default();
     let in_words = |node: &str| match node {
         HOLDER => "the holder".to_owned(),
@@ -70,7 +79,7 @@ pub fn clause(fault: &Fault) -> String {
     action.clause(&list(one), &other, &lasting, spaced)
 }
 
-/// The same for a step. It also says by how much messages or a disk are slow, which explains a timeout.
+/// The same as a whole sentence, for a step.
 pub(crate) fn with_size(fault: &Fault) -> String {
     match &fault.action {
         Action::Delay { groups, by } => {
@@ -84,26 +93,36 @@ pub(crate) fn with_size(fault: &Fault) -> String {
             format!("{lasting}messages between {one} and {other} take {by} longer")
         }
         Action::SlowDisk { by, .. } => {
-            format!("{}: an fsync takes {} longer", clause(fault), spaced(*by))
+            format!("{}: an fsync takes {} longer", without_size(fault), spaced(*by))
         }
         _ => clause(fault),
     }
+}
+
+/// Returns when a fault has held its message back, if it is of that kind.
+fn held_at(history: &History, outcome: &FaultOutcome) -> Option<SimTime> {
+    let action =
+        Some(&outcome.fault.action).filter(|it| matches!(it, Action::HoldMessage { .. }))?;
+    let is_its_message = |record: &&Record| {
+        let Event::Held(message) = record.event else { return false };
+        let sent = history.message(message);
+        outcome.began_at <= Some(record.at)
+            && action.nodes() == [sent.from, sent.to].map(|it| history.name(it))
+    };
+    history.records().iter().find(is_its_message).map(|it| it.at)
+}
+
+/// Returns the time of a fault's step. One that holds a message back can wait long for that message.
+pub fn struck_at(history: &History, outcome: &FaultOutcome) -> Option<SimTime> {
+    held_at(history, outcome).or(outcome.began_at)
 }
 
 /// Returns a fault with the length that the run has felt. A message is held back until the end of its fault, so one that
 /// is sent long after the begin waits for less.
 pub fn as_it_struck(history: &History, outcome: &FaultOutcome) -> Fault {
     let fault = &outcome.fault;
-    let is_its_message = |record: &&Record| {
-        let Event::Held(message) = record.event else { return false };
-        let sent = history.message(message);
-        outcome.began_at <= Some(record.at)
-            && fault.action.nodes() == [sent.from, sent.to].map(|it| history.name(it))
-    };
     let shorter = || {
-        let end =
-            outcome.over_at().filter(|_| matches!(fault.action, Action::HoldMessage { .. }))?;
-        let delay = end.checked_sub(history.records().iter().find(is_its_message)?.at.elapsed())?;
+        let delay = outcome.over_at()?.checked_sub(held_at(history, outcome)?.elapsed())?;
         (delay + LATE < fault.length?).then(|| rounded(delay))
     };
     Fault { length: shorter().or(fault.length), ..fault.clone() }

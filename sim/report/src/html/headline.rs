@@ -2,6 +2,7 @@
 
 use std::cmp::Reverse;
 
+use fencepost_core::lean::Order as _;
 use fencepost_scenario::scenario::{Outcome, Scenario};
 use fencepost_timeline::evidence::{Untested, lacks_pieces, level_of, missing_items, untested_by};
 use fencepost_timeline::story::focus::recovery;
@@ -160,9 +161,12 @@ pub fn faults(outcome: &Outcome, bystanders: &[FaultId]) -> Option<String> {
     let causes =
         (0..).map(FaultId).zip(&outcome.run.faults).filter(|it| !bystanders.contains(&it.0));
     let struck = causes.map(|it| it.1).filter(|one| one.fired);
-    let struck = struck.filter(|one| one.began_at.is_some_and(in_time));
+    let history = &outcome.run.history;
+    let struck = struck.filter_map(|one| Some((words::struck_at(history, one)?, one)));
+    let mut struck = Vec::from_iter(struck.filter(|it| in_time(it.0)));
+    struck.order_by_key(|it| it.0);
     let clauses: Vec<String> =
-        struck.map(|one| clause(&words::as_it_struck(&outcome.run.history, one))).collect();
+        struck.iter().map(|it| clause(&words::as_it_struck(history, it.1))).collect();
     match clauses.len() {
         0 => None,
         number if number > MOST_FAULTS => Some(format!("{number} faults hit the system")),
@@ -259,6 +263,22 @@ mod tests {
         );
         let said = headline(&scenario, &outcome);
         assert!(said.contains("is held back for 11 s,"), "{said}");
+    }
+
+    #[test]
+    fn faults_have_their_sizes_and_the_order_of_their_times() {
+        let (scenario, outcome) = of_file(
+            "lock = { recipe = 'set-nx', ttl = '10s' }
+             backend = { kind = 'redis' }
+             shop = { hold = '4s', rivals_after = '1s' }
+             faults = [
+               { kind = 'hold-message', at = '0s', for = '20s', from = 'buyer-1', to = 'store', message = 'write' },
+               { kind = 'delay', at = '1s', for = '2s', between = ['buyer-2'], and = ['redis'], by = '300ms' },
+             ]",
+        );
+        let said = headline(&scenario, &outcome);
+        let faults = "After messages between buyer-2 and redis are slow for 2 s (each takes 300 ms longer), and a message";
+        assert!(said.starts_with(faults), "{said}");
     }
 
     #[test]

@@ -2,13 +2,14 @@
 
 use fencepost_core::machine::NodeId;
 use fencepost_core::note::Note;
+use fencepost_scenario::story::two_grants;
 
 use super::Run;
 use super::facts::Loss;
 use super::rows::Row;
-use crate::judge::Hold;
+use crate::judge::{Hold, Violation, ViolationKind};
 use crate::story::focus::Turn;
-use crate::story::steps::{Need, Step, Tone};
+use crate::story::steps::{Arrow, Fate, Need, Spot, Step, Tone};
 use crate::words::list;
 use crate::world::history::RecordId;
 
@@ -25,17 +26,85 @@ impl<'r> Run<'r> {
         for hold in
             self.holds.iter().filter(|hold| grants.iter().any(|it| hold.stands_at(*it))).chain(kept)
         {
-            if self.is_in_turn(hold.node, hold.begin) {
+            self.add_turn(hold);
+        }
+    }
+
+    fn add_turn(&mut self, hold: &Hold) {
+        if self.is_in_turn(hold.node, hold.begin) {
+            return;
+        }
+        let asked = self.asked(hold);
+        let (client, thread, began) = (hold.node, hold.thread, Some(hold.begin));
+        let next = self.history.notes().find(|it| {
+            it.0 > hold.end && it.1.node == client && matches!(it.2, Note::Acquiring { .. })
+        });
+        let until = next.map_or(RecordId(u32::MAX), |it| it.0);
+        self.turns.push(Turn { client, thread, asked, began, ordered: None, until });
+    }
+
+    /// Returns the earlier and the later grant of each `✖` that is about two of them.
+    fn marked_grants(&self) -> Vec<[&'r Hold; 2]> {
+        let is_of_grants = |it: &&&Violation| {
+            matches!(it.kind, ViolationKind::TwoHolders | ViolationKind::StaleWrite)
+        };
+        let marked = self.marked.iter().filter(is_of_grants);
+        let grants = |it: &&Violation| {
+            let [first, latest] = two_grants(self.outcome, it, self.holds)?;
+            // Any later grant of that client makes a write stale, so one that has a step will do.
+            let is_told = |hold: &&Hold| {
+                it.kind == ViolationKind::StaleWrite
+                    && hold.node == latest.node
+                    && (first.granted..=latest.granted).contains(&hold.granted)
+                    && self.steps.iter().any(|step| step.record == hold.begin)
+            };
+            Some([first, self.holds.iter().find(is_told).unwrap_or(latest)])
+        };
+        marked.filter_map(grants).collect()
+    }
+
+    /// Gives a step to each grant that a `✖` is about, if the turns of the story do not have it.
+    pub fn add_marked_grants(&mut self) {
+        for hold in self.marked_grants().into_iter().flatten() {
+            if self.steps.iter().any(|it| it.record == hold.begin) {
                 continue;
             }
-            let asked = self.asked(hold);
-            let (client, thread, began) = (hold.node, hold.thread, Some(hold.begin));
-            let next = self.history.notes().find(|it| {
-                it.0 > hold.end && it.1.node == client && matches!(it.2, Note::Acquiring { .. })
+            self.add_turn(hold);
+            let is_marked =
+                |it: &&Violation| (it.kind, it.record) == (ViolationKind::TwoHolders, hold.begin);
+            let tone = if self.marked.iter().any(is_marked) { Tone::Bad } else { Tone::Plain };
+            // A re-entry has the grant of the first entry, but another master can have answered it.
+            let reply = self.history.record(hold.begin).and_then(|it| self.history.brought_by(it));
+            let server = reply.map(|it| self.history.message(it).from).filter(|it| {
+                self.roles.servers.contains(it) && !self.is_majority && !self.facts.has_leader
             });
-            let until = next.map_or(RecordId(u32::MAX), |it| it.0);
-            self.turns.push(Turn { client, thread, asked, began, ordered: None, until });
+            let from = server.map(|it| format!(" from {}", self.name(it))).unwrap_or_default();
+            let share = if hold.shared { "a share of " } else { "" };
+            let lock = if self.roles.locks.len() > 1 {
+                hold.lock.to_string()
+            } else {
+                "the lock".to_owned()
+            };
+            let again = if hold.reentered { " again" } else { "" };
+            let text =
+                format!("{} gets {share}{lock}{again}{from}.", hold.holder_name(self.history));
+            let client = Spot::Node(hold.node);
+            let arrow = |it| Arrow {
+                from: Spot::Node(it),
+                to: client,
+                label: "the lock".to_owned(),
+                fate: Fate::Arrives,
+            };
+            let step = Step {
+                tone,
+                about: vec![client],
+                arrows: Vec::from_iter(server.map(arrow)),
+                actor: Some(hold.node),
+                ..Step::new(hold.begin, hold.from, Need::Turn, text)
+            };
+            self.steps.insert(self.steps.partition_point(|it| it.record < hold.begin), step);
         }
+        self.name_other_holders();
     }
 
     /// A story names only the holders whose grant it tells. This report has the requests of the others too.
@@ -69,11 +138,23 @@ impl<'r> Run<'r> {
         self.steps = self.steps.iter().filter(|it| !is_other(it)).cloned().collect();
     }
 
-    /// Returns the losses that no step tells. A client that has lost its lock can remove that of the next holder, and
+    /// Returns the losses that no step tells: those of third holders, and those behind a `✖`.
+    ///
+    /// A client that has lost its lock can remove that of the next holder, and
     /// so on. The first two links of such a chain show its cause.
     pub fn earlier_losses(&self) -> Vec<&'r Loss> {
         let losses = &self.facts.losses;
-        let is_told = |it: &Loss| self.steps.iter().any(|step| step.record == it.record);
+        let is_told = |it: &Loss| {
+            // One step tells the expiries on several independent servers.
+            let is_among = |step: &Step| {
+                let turn = self.focus.turn(it.owner, it.granted);
+                self.is_majority
+                    && it.record < step.record
+                    && turn.is_some_and(|turn| step.topic == Some(("loss", turn.asked)))
+                    && step.about.contains(&Spot::Node(it.server))
+            };
+            self.steps.iter().any(|step| step.record == it.record || is_among(step))
+        };
         let rival = |it: &Loss| it.remover.filter(|remover| *remover != it.owner);
         let before = |it: &&Loss| {
             let rival = rival(it)?;
@@ -95,9 +176,14 @@ impl<'r> Run<'r> {
                 if self.is_majority { own.take(self.deciding_losses()).last() } else { own.next() }
             });
         let mut all = Vec::from_iter(chain.into_iter().rev().take(2));
-        all.extend(Vec::from_iter(
-            others.filter(|it| all.iter().all(|known| known.record != it.record)),
-        ));
+        let marked = self.marked_grants().into_iter().filter_map(|[first, second]| {
+            self.loss(first, second).filter(|it| it.remover.is_none())
+        });
+        for loss in others.chain(marked) {
+            if all.iter().all(|known| known.record != loss.record) {
+                all.push(loss);
+            }
+        }
         all.retain(|it| !is_told(it));
         all
     }

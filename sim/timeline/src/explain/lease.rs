@@ -424,6 +424,9 @@ impl<'r> Run<'r> {
         if links.is_empty() {
             links.extend(drifts.map(|it| link(it.id, false)));
         }
+        if links.is_empty() {
+            links = self.clocks_apart(loss);
+        }
         if let Some(rival) = loss.rival.filter(|_| links.is_empty()) {
             let wrong = self
                 .wrong_clocks(lease.1)
@@ -431,6 +434,29 @@ impl<'r> Run<'r> {
             links.extend(wrong.map(|it| link(it.id, false)));
         }
         links
+    }
+
+    /// A master tells its replicas the time at which a key ends. A replica whose clock is ahead ends the key early.
+    fn clocks_apart(&self, loss: &Loss) -> Vec<Link> {
+        let copy = self.history.record(loss.renewed).and_then(|it| self.history.brought_by(it));
+        let master = copy.map(|it| self.history.message(it).from);
+        let Some(master) = master.filter(|it| self.roles.servers.contains(it)) else {
+            return Vec::new();
+        };
+        let parts_them = |it: &Struck<'_>| match *it.action {
+            Action::ClockJump { by_nanos: ..0, .. } => self.is_on(it, master),
+            Action::ClockJump { .. } => self.is_on(it, loss.server),
+            _ => false,
+        };
+        let [old, new] = [master, loss.server].map(|it| self.name(it));
+        let link = |it: Struck<'_>| {
+            let clause = format!(
+                "{} put the clock of {new} ahead of that of {old}, which had set the key's time of expiry",
+                self.noun(it.id)
+            );
+            Link::new(it.id, clause, false)
+        };
+        self.wrong_clocks(self.at(loss.renewed)).filter(parts_them).map(link).collect()
     }
 
     pub fn wrong_clocks(&self, until: SimTime) -> impl Iterator<Item = Struck<'r>> {

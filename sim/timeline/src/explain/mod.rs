@@ -221,6 +221,7 @@ impl Explanation {
         let violation =
             focus.violation.or(outcome.verdict.violations.iter().rfind(|it| it.at <= end));
         run.marked = run.marked_until(end);
+        run.add_marked_grants();
         let has_struck =
             |it: &(_, &FaultOutcome)| it.1.fired && it.1.began_at.is_some_and(|it| it <= end);
         let struck = Vec::from_iter(

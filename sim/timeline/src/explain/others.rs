@@ -34,7 +34,12 @@ impl<'r> Run<'r> {
             let mut own = Chain { links: chain.links.clone(), ..Chain::default() };
             let Some(text) = self.cause_of(violation, &mut own) else { continue };
             let more = own.links.split_off(chain.links.len());
-            if more.iter().any(|it| !chain.names(it.fault)) || !has_cause && own.is_whole {
+            // A story about an item that the store has saved says nothing about the tokens.
+            let is_beside = self.focus.violation.is_none()
+                && self.focus.lost_write.is_some()
+                && violation.kind == ViolationKind::TokenRegression;
+            let is_new = more.iter().any(|it| !chain.names(it.fault));
+            if is_new || is_beside || !has_cause && own.is_whole {
                 chain.links.extend(more.into_iter().map(|it| Link { is_main: false, ..it }));
                 chain.is_open_among_servers |= own.is_open_among_servers;
                 has_cause = true;

@@ -9,7 +9,7 @@ use fencepost_scenario::story::Mechanism;
 use super::chain::Chain;
 use crate::judge::{Violation, ViolationKind};
 use crate::scenario::{Outcome, Scenario, TokenFrom};
-use crate::words::{count, list};
+use crate::words::{count, list, struck_at};
 use crate::world::history::FaultId;
 use crate::world::logging;
 
@@ -187,14 +187,16 @@ impl Reruns<'_> {
     ) -> Option<String> {
         let names = |faults: &[FaultId]| {
             let fault = |id: &FaultId| &self.outcome.run.faults[id.0 as usize];
-            let short = |id: &FaultId| {
-                format!("{} at {}", fault(id).fault.kind(), fault(id).began_at.unwrap_or_default())
-            };
+            let at =
+                |id: &FaultId| struck_at(&self.outcome.run.history, fault(id)).unwrap_or_default();
+            let short = |id: &FaultId| format!("{} at {}", fault(id).fault.kind(), at(id));
             let name =
                 |id: &FaultId| match struck.iter().any(|it| it != id && short(it) == short(id)) {
                     true => format!("{} on {}", short(id), list(fault(id).fault.action.sides().0)),
                     false => short(id),
                 };
+            let mut faults = faults.to_vec();
+            faults.order_by_key(at);
             Vec::from_iter(faults.iter().map(name)).join(" and the ")
         };
         let needed = Vec::from_iter(struck.iter().copied().filter(|it| !needless.contains(it)));

@@ -230,7 +230,7 @@ impl<'r> Run<'r> {
     }
 
     /// Returns how a server took the lock from a holder before the next grant, other than by its release.
-    fn loss(&self, first: &Hold, second: &Hold) -> Option<&Loss> {
+    pub fn loss(&self, first: &Hold, second: &Hold) -> Option<&'r Loss> {
         let asked = self.asked(first);
         let is_release = |it: &Loss| {
             let released = || release_of(self.holds, (it.owner, &it.lock), it.granted);

@@ -29,8 +29,10 @@ use super::{Diagram, claim, diagram};
 /// A law returns each of its breaches.
 type Law = fn(&Case<'_>) -> Vec<String>;
 
-const LAWS: [(&str, Law); 16] = [
+const LAWS: [(&str, Law); 18] = [
     ("each kind of violation has its ✖", steps::each_kind_has_its_step),
+    ("the grants of a ✖ have steps", steps::the_grants_of_a_violation_have_steps),
+    ("an expiry that why names has a line", steps::an_expiry_of_why_has_a_line),
     ("why is about the worst violation", steps::why_is_about_the_worst),
     ("the counts of the steps are those of their time", steps::counts_are_those_of_their_time),
     ("the roles of the steps are those of their time", steps::roles_are_those_of_their_time),

@@ -3,9 +3,10 @@
 use fencepost_core::lean::Order as _;
 use fencepost_core::machine::NodeId;
 use fencepost_core::note::Note;
+use fencepost_scenario::story::two_grants;
 use fencepost_timeline::story::steps::{Need, Step, Tone};
 use fencepost_world::history::Event;
-use fencepost_world::judge::{Level, Violation, ViolationKind};
+use fencepost_world::judge::{Hold, Level, Violation, ViolationKind, holds};
 
 use super::Case;
 
@@ -27,6 +28,42 @@ pub fn each_kind_has_its_step(case: &Case<'_>) -> Vec<String> {
     let missing = verdict.kinds().into_iter().filter(|it| !has_step(it)).map(|it| it.to_string());
     let groundless = bad.iter().filter(|_| verdict.violations.is_empty()).map(|it| it.text.clone());
     missing.chain(groundless).collect()
+}
+
+/// A `✖` after the story has the times of its grants in its own sentence.
+pub fn the_grants_of_a_violation_have_steps(case: &Case<'_>) -> Vec<String> {
+    let (all, verdict) = (holds(case.history), &case.outcome.verdict);
+    let end = case.steps().filter(|it| !it.arrows.is_empty()).map(|it| it.record).max();
+    let marked = verdict.violations.iter().filter(|it| {
+        matches!(it.kind, ViolationKind::TwoHolders | ViolationKind::StaleWrite)
+            && !case.history.is_own_sale()
+            && Some(it.record) <= end
+            && case.steps().any(|step| (step.record, step.tone) == (it.record, Tone::Bad))
+    });
+    let is_told = |it: &Hold| case.steps().any(|step| step.record == it.begin);
+    let lacks_step = |it: &&Violation| {
+        two_grants(case.outcome, it, &all).is_some_and(|[first, latest]| {
+            // Any later grant of that client makes a write stale.
+            let is_later = |hold: &&Hold| match it.kind {
+                ViolationKind::TwoHolders => hold.begin == latest.begin,
+                _ => hold.node == latest.node && first.granted < hold.granted,
+            };
+            !is_told(first) || !all.iter().filter(is_later).any(is_told)
+        })
+    };
+    marked.filter(lacks_step).map(|it| format!("{} at {}", it.kind, it.at)).collect()
+}
+
+pub fn an_expiry_of_why_has_a_line(case: &Case<'_>) -> Vec<String> {
+    let (text, why) = (case.explanation.text(), case.explanation.why().unwrap_or_default());
+    let lines = text.split("\nwhy ").next().unwrap_or_default();
+    let is_untold = |name: &&String| {
+        let expiry = format!("key of {name} expired");
+        why.contains(&expiry)
+            && !lines.contains(&expiry)
+            && !lines.contains(&format!("lease of {name} runs out"))
+    };
+    case.history.nodes.iter().filter(is_untold).map(|it| format!("{it}: {why}")).collect()
 }
 
 /// The steps before `why` reach one of the worst violations, and `why` names one of its clients, or else no client at all.
