@@ -603,3 +603,78 @@ fn a_grant_outside_of_the_turns_names_the_server_that_has_answered() {
         &["57.480s buyer-1 gets the lock again from redis-3."],
     );
 }
+
+#[test]
+fn a_held_message_has_the_delay_that_it_had() {
+    says(
+        &of_file(
+            "seed = 5200202
+             duration = '30s'
+             backend = { kind = 'redis', save = '2 1' }
+             lock = { recipe = 'redis-py', ttl = '4s' }
+             shop = { stock = 200, buyers = 4, hold = '200ms..900ms' }
+             random_faults = { max = 5, focused = false, pairs = true }",
+        ),
+        &["because a message delay of 4.2 s held up the reply"],
+    );
+}
+
+#[test]
+fn a_key_that_each_try_gives_back_is_not_what_keeps_the_lock_stuck() {
+    says(
+        &of_file(
+            "seed = 5200800
+             duration = '30s'
+             backend = { kind = 'redis', save = '2 1' }
+             lock = { recipe = 'set-nx', ttl = '5s', wait_replicas = 1 }
+             shop = { stock = 200, buyers = 2, work = '200ms..700ms', browse = '300ms' }
+             random_faults = { max = 3, focused = true, pairs = true }",
+        ),
+        &["only after WAIT has counted 1 replica. It counted at most 0 in", "!keeps the lock"],
+    );
+}
+
+#[test]
+fn a_keep_alive_is_no_second_try() {
+    says(
+        &of_file(
+            "seed = 5202414
+             duration = '30s'
+             backend = { kind = 'etcd' }
+             lock = { recipe = 'etcd-mutex', ttl = '3s' }
+             shop = { stock = 200, buyers = 3, work = '200ms..700ms', browse = '300ms' }
+             random_faults = { max = 5, focused = true, pairs = false }",
+        ),
+        &["2.524s buyer-2 gets the lock", "!(try 2)"],
+    );
+}
+
+#[test]
+fn a_reply_that_arrives_after_the_story_is_not_called_undelivered() {
+    says(
+        &of_file(
+            "seed = 5202905
+             duration = '30s'
+             backend = { kind = 'redis-sentinel', down_after = '2s', replicas = 1 }
+             lock = { recipe = 'set-nx-get-del', ttl = '4s', stock_in = 'redis' }
+             shop = { stock = 12, buyers = 4, hold = '1s..2s', fencing = 'writes', reload = 'when-sold-out' }
+             random_faults = { max = 4, focused = false, pairs = false }",
+        ),
+        &["the client reads the reply of 25.919s only at 29.520s", "!not delivered"],
+    );
+}
+
+#[test]
+fn a_replica_that_lags_gets_no_copy_from_the_key_of_an_earlier_turn() {
+    says(
+        &of_file(
+            "seed = 5203400
+             duration = '30s'
+             backend = { kind = 'redis-cluster', node_timeout = '2s' }
+             lock = { recipe = 'redis-py', ttl = '4s', stock_in = 'redis' }
+             shop = { stock = 200, buyers = 2, work = '200ms..700ms', browse = '300ms', reload = 'when-missing' }
+             random_faults = { max = 4, focused = false, pairs = false }",
+        ),
+        &["24.692s redis-5 gets its copy of the lock."],
+    );
+}

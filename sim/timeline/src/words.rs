@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use fencepost_faults::{Action, Fault, HOLDER, REQUESTER, REST};
 
-use crate::describe::LATE;
 use crate::explain::rounded;
 use crate::judge::{Books, ViolationKind};
 use crate::world::history::{Event, History, Record};
@@ -123,7 +122,7 @@ pub fn as_it_struck(history: &History, outcome: &FaultOutcome) -> Fault {
     let fault = &outcome.fault;
     let shorter = || {
         let delay = outcome.over_at()?.checked_sub(held_at(history, outcome)?.elapsed())?;
-        (delay + LATE < fault.length?).then(|| rounded(delay))
+        (rounded(delay) < rounded(fault.length?)).then(|| rounded(delay))
     };
     Fault { length: shorter().or(fault.length), ..fault.clone() }
 }

@@ -10,7 +10,7 @@ use fencepost_timeline::words;
 pub use fencepost_timeline::words::{capitalised, clause, list, spaced};
 use fencepost_world::SimTime;
 use fencepost_world::history::FaultId;
-use fencepost_world::judge::{Books, Level, Verdict, ViolationKind};
+use fencepost_world::judge::{Books, Level, Verdict, Violation, ViolationKind};
 
 /// A headline with more faults than this gives only their number.
 const MOST_FAULTS: usize = 2;
@@ -153,10 +153,21 @@ pub const fn sells_twice_within_stock(books: &Books) -> bool {
     books.redis.is_some() && books.oversold() > books.sold.saturating_sub(books.initial)
 }
 
-/// The faults that had an effect before the first violation. A lock is stuck long after its cause.
+/// The faults that had an effect before the first violation. If only bystanders did, those before the worst one.
 pub fn faults(outcome: &Outcome, bystanders: &[FaultId]) -> Option<String> {
-    let first = outcome.verdict.violations.first();
-    let until = first.filter(|first| !first.kind.row().is_late).map(|first| first.at);
+    let violations = &outcome.verdict.violations;
+    let worst = violations.iter().min_by_key(|it| Reverse(Level::of([it.kind])));
+    faults_before(violations.first(), outcome, bystanders)
+        .or_else(|| faults_before(worst, outcome, bystanders).filter(|_| !bystanders.is_empty()))
+}
+
+/// A lock is stuck long after its cause.
+fn faults_before(
+    violation: Option<&Violation>,
+    outcome: &Outcome,
+    bystanders: &[FaultId],
+) -> Option<String> {
+    let until = violation.filter(|it| !it.kind.row().is_late).map(|it| it.at);
     let in_time = |began| until.is_none_or(|until| began <= until);
     let causes =
         (0..).map(FaultId).zip(&outcome.run.faults).filter(|it| !bystanders.contains(&it.0));
@@ -279,6 +290,22 @@ mod tests {
         let said = headline(&scenario, &outcome);
         let faults = "After messages between buyer-2 and redis are slow for 2 s (each takes 300 ms longer), and a message";
         assert!(said.starts_with(faults), "{said}");
+    }
+
+    #[test]
+    fn an_early_overlap_from_a_bystander_does_not_hide_the_fault_of_the_oversale() {
+        let (scenario, outcome) = of_file(
+            "seed = 5200600
+             duration = '30s'
+             backend = { kind = 'redis-cluster', node_timeout = '2s' }
+             lock = { recipe = 'set-nx-get-del', ttl = '4s' }
+             shop = { stock = 200, buyers = 3, work = '200ms..700ms', browse = '300ms' }
+             random_faults = { max = 3, focused = true, pairs = false }",
+        );
+        let bystanders =
+            fencepost_timeline::explain::Explanation::of(&scenario, &outcome).bystanders();
+        let said = headline_without(&scenario, &outcome, &bystanders);
+        assert!(said.starts_with("After messages between buyer-1 and store are slow"), "{said}");
     }
 
     #[test]

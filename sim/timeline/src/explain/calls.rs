@@ -12,6 +12,7 @@ use super::exchanges::{Exchange, logged};
 use super::names::shape;
 use super::{LATE, Run, is_late};
 use crate::scenario::Recipe;
+use crate::world::SimTime;
 use crate::world::history::{Event, RecordId};
 use crate::world::replay::Detail;
 
@@ -237,8 +238,13 @@ impl<'r> Run<'r> {
         }
     }
 
+    fn read_late(&self, reply: RecordId, at: SimTime) -> String {
+        format!("the client reads the reply of {} only at {at}", self.at(reply))
+    }
+
     /// Says in brackets what was late or lost.
     fn fate(&self, it: &Exchange<'_>) -> String {
+        let arrives = |sent: RecordId| self.facts.later_arrivals.get(&sent);
         let mut remarks = Vec::new();
         match it.arrived {
             Some(at) if is_late(self.history, it.sent, at) => {
@@ -247,10 +253,17 @@ impl<'r> Run<'r> {
                     false => format!("delivered only at {}", self.at(at)),
                 })
             }
-            None if it.message.is_some() => remarks.push("not delivered".to_owned()),
+            None if it.message.is_some() => remarks.push(match arrives(it.sent) {
+                Some(at) => format!("delivered only at {at}"),
+                None => "not delivered".to_owned(),
+            }),
             _ => {}
         }
+        let read_later = it.reply.as_ref().and_then(|reply| Some((reply.1, arrives(reply.1)?)));
         match (&it.reply, it.received) {
+            (_, None) if it.closed.is_none() && read_later.is_some() => {
+                remarks.extend(read_later.map(|(sent, at)| self.read_late(sent, *at)));
+            }
             (Some((_, sent)), None)
                 if it.arrived.is_some_and(|at| is_late(self.history, at, *sent)) =>
             {
@@ -258,11 +271,7 @@ impl<'r> Run<'r> {
             }
             (Some(_), None) => remarks.push("the reply is not delivered".to_owned()),
             (Some((_, sent)), Some(at)) if is_late(self.history, *sent, at) => {
-                remarks.push(format!(
-                    "the client reads the reply of {} only at {}",
-                    self.at(*sent),
-                    self.at(at)
-                ));
+                remarks.push(self.read_late(*sent, self.at(at)));
             }
             (Some((_, sent)), _) if is_late(self.history, it.place(), *sent) => {
                 remarks.push(format!("after {}", self.time_between(it.place(), *sent)));

@@ -1,5 +1,6 @@
 //! Reads from the notes what the story does not keep: how grants ended, which ones remain, and what nodes reported.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use fencepost_core::machine::NodeId;
@@ -69,6 +70,8 @@ pub struct Facts {
     pub kept: Vec<Kept>,
     /// The messages that the network has blocked or held back.
     pub obstacles: Vec<(Record, MessageId)>,
+    /// When each message arrives that is still under way at the end of the report, by the record that has sent it.
+    pub later_arrivals: BTreeMap<RecordId, SimTime>,
     pub reports: Vec<Report>,
     /// The servers that only copy another one at the end.
     pub replicas: Vec<NodeId>,
@@ -148,6 +151,12 @@ impl Facts {
                     })
                 }));
             }
+        }
+        let end = history.records().partition_point(|it| it.at <= until);
+        for record in &history.records()[end..] {
+            let Event::Delivered(message) = record.event else { continue };
+            let sent = history.message(message).sent;
+            facts.later_arrivals.extend(((sent.0 as usize) < end).then_some((sent, record.at)));
         }
         facts.promotions = machines.succession.promotions;
         facts

@@ -5,6 +5,7 @@ use fencepost_core::note::Note;
 
 use super::Run;
 use super::exchanges::Exchange;
+use super::rows::CYCLE;
 use crate::judge::{Hold, LostWrite};
 use crate::words::count;
 use crate::world::history::RecordId;
@@ -27,6 +28,25 @@ impl<'r> Run<'r> {
             )),
             false => self.despite_wait(Some(last), lacking),
         }
+    }
+
+    /// Returns the cause of a stall in which no `WAIT` has counted enough replicas.
+    pub fn why_unconfirmed(&self) -> Option<String> {
+        let since = self.stall.as_ref()?.since;
+        let waits = self.exchanges.all.iter().filter(|it| since < it.sent && is_wait(it));
+        let counts = waits.filter_map(|it| {
+            let wanted: u64 = it.request.text.split(' ').nth(1)?.parse().ok()?;
+            Some((it.reply.as_ref()?.0.text.parse::<u64>().ok()?, wanted))
+        });
+        let counts = Vec::from_iter(counts);
+        let &(most, wanted) = counts.iter().max()?;
+        (counts.len() >= CYCLE && counts.iter().all(|it| it.0 < it.1)).then(|| {
+            format!(
+                "The clients accept a grant only after WAIT has counted {}. It counted at most {most} in {} tries.",
+                count(wanted, "replica", "replicas"),
+                counts.len()
+            )
+        })
     }
 
     /// Returns the `WAIT` that follows a write on its connection.

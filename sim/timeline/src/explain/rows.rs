@@ -6,7 +6,7 @@ use fencepost_core::note::Note;
 use fencepost_product::log::{Meaning, joined};
 
 use super::calls::Call;
-use super::exchanges::logged;
+use super::exchanges::{Exchange, logged};
 use super::names::{Names, shape};
 use super::rule::Chosen;
 use super::{Run, is_late};
@@ -278,6 +278,15 @@ impl Run<'_> {
             .filter(|it| it.client == last.client && during.contains(&it.sent));
         let own = own
             .filter(|it| !self.is_majority || fold.servers.is_empty() || it.server == last.server);
+        // Servers with a leader keep what they have accepted. So the same reply again is that of a keep-alive.
+        let is_routine = |it: &Exchange<'_>| {
+            let [reply, latest] = [it, last].map(|it| it.reply.as_ref().map(|it| &it.0.text));
+            self.facts.has_leader
+                && it.sent != last.sent
+                && reply == latest
+                && it.received.is_some()
+        };
+        let own = own.filter(|it| !is_routine(it));
         match own.filter(|it| it.arrived.is_some() && shape(it.arguments()) == wanted).count() {
             0 | 1 => String::new(),
             tries => format!(" (try {tries})"),

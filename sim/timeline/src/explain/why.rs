@@ -36,7 +36,8 @@ impl<'r> Run<'r> {
             return self
                 .kept()
                 .map(|it| self.why_kept(it, chain))
-                .or_else(|| self.why_unanswered(chain));
+                .or_else(|| self.why_unanswered(chain))
+                .or_else(|| self.why_unconfirmed());
         }
         if let Some(cause) = self.of_redis_stock(chain) {
             return Some(

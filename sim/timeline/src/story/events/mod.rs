@@ -22,6 +22,7 @@ use super::machines::{Machines, Rank};
 use super::steps::{Arrow, Fate, Need, Spot, Step, Tone};
 use crate::describe::{self, View as _};
 use crate::judge::{Hold, Violation, ViolationKind, holds};
+use crate::owners::Grant;
 use crate::scenario::Outcome;
 use crate::words::capitalised;
 use crate::world::history::{Event, FaultId, Record, RecordId};
@@ -219,6 +220,7 @@ impl<'o> Teller<'_, 'o> {
         let oldest = kept.iter().min_by_key(|it| it.2.granted).map(|it| it.1);
         let (server, owner, grant) = kept.into_iter().find(|it| Some(it.1) == oldest)?;
         match self.focus.violation.filter(|it| it.kind == ViolationKind::StuckLock) {
+            Some(_) if self.is_one_of_many_tries(&grant) => return None,
             Some(stuck) if grant.granted < stuck.record => self.kept_grant(owner, &grant),
             // The clients take the key and give it back, so the end of this lease would change nothing.
             Some(_) if grant.said == grant.granted && grant.until_ms.is_some() => return None,
@@ -235,6 +237,28 @@ impl<'o> Teller<'_, 'o> {
         let at = |id| history.record(id).map(|it| it.at);
         let is_renewed = at(grant.said) > at(used).map(|it| it + describe::LATE);
         Some((text, grant.until_ms.is_some() && !is_renewed))
+    }
+
+    /// Whether the clients have set and removed the key again and again since the last hold, and this key is as young as theirs.
+    fn is_one_of_many_tries(&self, grant: &Grant<'_>) -> bool {
+        const MANY: usize = 4;
+        let state = &self.machines.state;
+        let granted = state.history().record(grant.granted);
+        let Some(granted) = granted.filter(|_| grant.until_ms.is_some()) else { return false };
+        let (mut set, mut lives) = (None, Vec::new());
+        for (_, record, note) in state.history().notes().take_while(|it| it.0 < grant.granted) {
+            let is_lock = |key| record.node == granted.node && state.roles.locks.contains(key);
+            match note {
+                Note::Acquired { .. } => (set, lives) = (None, Vec::new()),
+                Note::KeySet { key, .. } if is_lock(key) => set = Some(record.at),
+                Note::KeyDeleted { key } if is_lock(key) => {
+                    lives.extend(set.take().map(|it| record.at.saturating_since(it)));
+                }
+                _ => {}
+            }
+        }
+        let age = self.record.at.saturating_since(granted.at);
+        lives.len() >= MANY && lives.iter().any(|it| age <= *it + describe::LATE)
     }
 
     fn add(&mut self, need: Need, text: &str) -> &mut Step {

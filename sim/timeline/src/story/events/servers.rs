@@ -87,7 +87,14 @@ impl Teller<'_, '_> {
         let (server, first) = (self.record.node, self.first);
         let name = self.name(server);
         let master = self.holder.as_ref().and_then(|it| it.1.first().copied());
-        if let Some(master) = master.filter(|_| self.uncopied.contains(&server)) {
+        // A replica that lags can still have the key of an earlier turn, or get it only now.
+        let is_copy = |master: &NodeId| {
+            let [copy, own] = [server, *master].map(|it| self.machines.grant_of(it, holder));
+            copy.is_some_and(|copy| {
+                copy.said == self.id && own.is_none_or(|it| it.mark == copy.mark)
+            })
+        };
+        if let Some(master) = master.filter(|it| self.uncopied.contains(&server) && is_copy(it)) {
             self.uncopied.retain(|it| *it != server);
             let asked = self.focus.turn(holder, self.id).map_or(first, |it| it.asked);
             let step = self.add(Need::Detail, &format!("{name} gets its copy of the lock"));
