@@ -342,6 +342,9 @@ fn count<W: io::Write + ?Sized>(
     let stock = match note {
         Note::StockInitial { stock } => Some(*stock),
         Note::WriteTaken { after, .. } | Note::StockWritten { after, .. } => Some(*after),
+        // A missing key means sold out.
+        Note::StockHeld { stock: None, is_master: true } => Some(0),
+        Note::StockReloaded { stock, .. } => Some(*stock),
         _ => None,
     };
     if let Some(stock) = stock {

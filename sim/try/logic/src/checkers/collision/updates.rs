@@ -291,7 +291,11 @@ pub fn pairs(log: &Log) -> Vec<Pair<'_>> {
     let mut by_place = BTreeMap::<_, Vec<Update<'_>>>::new();
     let roles = log.roles();
     for second in all_updates(log) {
-        let is_beside_files = log.host.verifies_file && !log.is_verified(second.write);
+        // The copies fill and drop a cache whatever they do to their files.
+        let may_be_cache =
+            roles.other_keys.is_on_data(&second.write.request) || second.write.removes_key();
+        let is_beside_files =
+            may_be_cache && log.host.verifies_file && !log.is_verified(second.write);
         let is_aside = is_beside_files || roles.of(&second.write.request) == Role::SideWrite;
         let earlier = by_place.entry(&second.access.place).or_default();
         all.extend(missed_by(&second, earlier, log).map(|first| Pair { first, second, is_aside }));
