@@ -48,14 +48,8 @@ impl State {
     /// A copy that is killed between two writes would leave data that `--verify` calls lost.
     pub(super) fn close(&self, turn: &mut Turn<'_>) -> Stage {
         let length = turn.plan.workload.kinds.iter().map(|it| it.length).max().unwrap_or_default();
-        let between_jobs =
-            Vec::from_iter(turn.next.iter().filter(|it| it.begins_job).map(|it| it.unsent));
-        for unsent in &between_jobs {
-            // The length only has to outlast this stage.
-            turn.hold_copy(unsent, 2 * LONGEST_LEASE);
-        }
-        let at_work =
-            turn.view.running().filter(|copy| between_jobs.iter().all(|it| it.copy != *copy));
+        let between_jobs = turn.hold_new_jobs();
+        let at_work = turn.view.running().filter(|copy| !between_jobs.contains(copy));
         let last = at_work.filter_map(|copy| turn.jobs().open_job(copy)).map(|job| job.last).max();
         // A job that is silent for its whole length is not at work.
         // The extra time is a safety margin.
@@ -67,6 +61,17 @@ impl State {
             true => Stage::Over(End::Calm),
             false => Stage::Close,
         }
+    }
+}
+
+impl Turn<'_> {
+    /// Stops each copy that is about to begin a job, until the run is over. Returns these copies.
+    pub(super) fn hold_new_jobs(&mut self) -> Vec<usize> {
+        let new = Vec::from_iter(self.next.iter().filter(|it| it.begins_job).map(|it| it.unsent));
+        for unsent in &new {
+            self.hold_copy(unsent, 2 * LONGEST_LEASE);
+        }
+        new.iter().map(|it| it.copy).collect()
     }
 }
 

@@ -158,6 +158,10 @@ impl<'p> InRounds<'p> {
             waits,
         };
         self.state.turn(&mut turn);
+        // A job that begins while the last round ends could overwrite the raise again.
+        if turn.have_sent_enough() {
+            turn.hold_new_jobs();
+        }
         assert!(
             turn.waits.copies.iter().all(|it| *it < view.processes.len()),
             "only a copy stands still"
