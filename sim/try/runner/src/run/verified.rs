@@ -44,7 +44,7 @@ fn keys_of_argument(argument: &[u8]) -> Vec<String> {
     let text = String::from_utf8_lossy(argument);
     let strings = text.split(['"', '\'']).skip(1).step_by(2).filter(|it| !it.is_empty());
     // The copies' keys are spelt as in their requests, so this one has to be too.
-    let as_key = Request::of_redis(&[b"DEL", argument]).parameters;
+    let as_key = Request::of_redis(&[b"DEL".as_slice(), argument]).parameters;
     as_key
         .into_iter()
         .chain(strings.map(|it| format!("{it}*")))
