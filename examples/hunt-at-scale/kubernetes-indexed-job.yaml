@@ -50,7 +50,7 @@ spec:
       restartPolicy: Never
       containers:
         - name: hunt
-          image: registry.example.com/fencepost:0.1.5
+          image: registry.example.com/fencepost:0.2.0
           env:
             - name: SEEDS
               value: "0..1000000"
