@@ -98,7 +98,7 @@ class Range {
     // The lines are the same for all values of their own setting.
     const basis = JSON.stringify([key, { ...state, changes: state.changes.filter((change) => !change.startsWith(`${key}=`)) }]);
     if (basis !== this.basis) Object.assign(this, { basis, points: new Map(), isWhole: false });
-    if (isCurrent()) this.add(Range.number(this.text, unit), this.text.replace("..", " to ").replace(/(\d)([a-z])/g, "$1 $2"), others);
+    if (isCurrent()) this.add(Range.number(this.text, unit), this.text.replace("..", " to ").replace(/(\d)([a-z])/g, "$1 $2").replace(/ m\b/g, " min"), others);
     if (this.isWhole) return;
     const until = performance.now() + PATIENCE;
     for (const value of this.values().filter((value) => !this.points.has(value))) {

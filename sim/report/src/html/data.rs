@@ -3,7 +3,7 @@
 
 use fencepost_core::lean::{Order as _, VecMap};
 use fencepost_core::machine::NodeId;
-use fencepost_scenario::scenario::Outcome;
+use fencepost_scenario::scenario::{Fencing, Outcome};
 use fencepost_timeline::describe::{Weight, select, walk};
 use fencepost_timeline::roles::Roles;
 use fencepost_timeline::story::tokens::Tokens;
@@ -87,7 +87,8 @@ struct PartIsOver;
 impl<'o> RunData<'o> {
     /// Collects the data of a part of a run.
     pub fn new(outcome: &'o Outcome, part: Part, heading: String, summary: String) -> Self {
-        Self::collect(outcome, part, None, heading, summary)
+        let tokens = Tokens::of(&outcome.run.history);
+        Self::collect(outcome, part, None, Some(&tokens), heading, summary)
     }
 
     /// Collects what a brief chart needs, see [`Choice`]. It keeps the records of the picture's steps.
@@ -95,26 +96,29 @@ impl<'o> RunData<'o> {
         outcome: &'o Outcome,
         part: Part,
         steps: &[RecordId],
+        fencing: Fencing,
         heading: String,
         summary: String,
     ) -> Self {
-        Self::collect(outcome, part, Some(steps), heading, summary)
+        let tokens = Tokens::if_they_matter(outcome, fencing);
+        Self::collect(outcome, part, Some(steps), tokens.as_ref(), heading, summary)
     }
 
     fn collect(
         outcome: &'o Outcome,
         part: Part,
         brief: Option<&[RecordId]>,
+        tokens: Option<&Tokens>,
         heading: String,
         summary: String,
     ) -> Self {
         let (run, history) = (&outcome.run, &outcome.run.history);
         let roles = Roles::of(history);
         let mut choice = brief.map(|_| Choice::new(history, &roles));
-        let (lanes, tokens) = (lanes(history, &roles), Tokens::of(history));
+        let lanes = lanes(history, &roles);
         let (mut said, mut marks) = (Vec::new(), Vec::new());
         let (mut spans, mut books) =
-            (Spans::new(&lanes, &tokens), Books::new(outcome.verdict.books.initial));
+            (Spans::new(&lanes, tokens), Books::new(outcome.verdict.books.initial));
         let walked: Result<(), PartIsOver> =
             walk(outcome, &roles, |state, id, record, sentences| {
                 if part.is_before(id) {
@@ -126,7 +130,7 @@ impl<'o> RunData<'o> {
                         let sign = one.mark.map_or("", |mark| mark.symbol());
                         Line(place, one.weight as u8, sign, one.text.clone(), false)
                     }));
-                    marks.extend(mark(state, &tokens, place, record));
+                    marks.extend(mark(state, tokens, place, record));
                 }
                 books.follow(state, id);
                 spans.follow(state, id, record);

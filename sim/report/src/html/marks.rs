@@ -14,7 +14,12 @@ use serde::Serialize;
 pub struct Mark(pub RecordId, &'static str, String);
 
 /// Returns the sign of a record, if it has one.
-pub fn mark(state: &State<'_>, tokens: &Tokens, id: RecordId, record: &Record) -> Option<Mark> {
+pub fn mark(
+    state: &State<'_>,
+    tokens: Option<&Tokens>,
+    id: RecordId,
+    record: &Record,
+) -> Option<Mark> {
     let (kind, text) = match record.event {
         Event::Noted(note) => of_note(state, tokens, state.history().note(note))?,
         Event::Sent(message) => match state.history().message(message).message {
@@ -31,9 +36,13 @@ pub fn mark(state: &State<'_>, tokens: &Tokens, id: RecordId, record: &Record) -
     Some(Mark(id, kind, text))
 }
 
-fn of_note(state: &State<'_>, tokens: &Tokens, note: &Note) -> Option<(&'static str, String)> {
+fn of_note(
+    state: &State<'_>,
+    tokens: Option<&Tokens>,
+    note: &Note,
+) -> Option<(&'static str, String)> {
     let word = state.history().token_word();
-    let token = |token: &Option<u64>| token.map(|token| format!("{word} {}", tokens.short(token)));
+    let token = |token: &Option<u64>| Some(format!("{word} {}", tokens?.short((*token)?)));
     Some(match note {
         Note::Acquired { token: with, .. } => (
             "granted",
@@ -43,7 +52,7 @@ fn of_note(state: &State<'_>, tokens: &Tokens, note: &Note) -> Option<(&'static 
             ("read", token(with)?)
         }
         Note::StockServed { .. } => {
-            ("granted", format!("issues token {}", tokens.short(state.history().claim_in(note)?.1)))
+            ("granted", format!("issues {}", token(&Some(state.history().claim_in(note)?.1))?))
         }
         Note::StockSeen { stock, .. } => ("read", format!("reads {stock}")),
         Note::LockLost { .. } => ("lost", "has lost the lock".to_owned()),
@@ -53,6 +62,7 @@ fn of_note(state: &State<'_>, tokens: &Tokens, note: &Note) -> Option<(&'static 
             ("taken", format!("{with}{before}→{after}"))
         }
         Note::Fenced { token: with, mark, .. } => {
+            let Some(tokens) = tokens else { return Some(("refused", "refused".to_owned())) };
             let why = token(with).map(|token| format!("{token} < {}", tokens.short(*mark)));
             ("refused", format!("refused: {}", why.as_deref().unwrap_or("no token")))
         }

@@ -66,7 +66,14 @@ impl<'a> SectionData<'a> {
         let part = Part::of(outcome);
         let picture = Picture::of(outcome, scenario.fencing());
         let steps: Vec<RecordId> = picture.steps.iter().map(|it| it.record).collect();
-        let run = RunData::brief(outcome, part, &steps, claim(outcome), summary(outcome));
+        let run = RunData::brief(
+            outcome,
+            part,
+            &steps,
+            scenario.fencing(),
+            claim(outcome),
+            summary(outcome),
+        );
         (Self::of(run, picture), part)
     }
 

@@ -117,7 +117,7 @@ pub struct Spans<'l, 'h> {
     spans: Vec<Span>,
     overlap: Option<RecordId>,
     overlaps: Vec<Overlap>,
-    all_tokens: &'l Tokens,
+    all_tokens: Option<&'l Tokens>,
     tokens: VecMap<NodeId, Rc<str>>,
     clocks: VecMap<NodeId, (i64, i32)>,
     cuts: VecMap<FaultId, Vec<(NodeId, String)>>,
@@ -125,7 +125,7 @@ pub struct Spans<'l, 'h> {
 
 impl<'l, 'h> Spans<'l, 'h> {
     /// Starts before the first record.
-    pub const fn new(lanes: &'l [Lane], all_tokens: &'l Tokens) -> Self {
+    pub const fn new(lanes: &'l [Lane], all_tokens: Option<&'l Tokens>) -> Self {
         Self {
             lanes,
             open: VecMap::new(),
@@ -200,9 +200,9 @@ impl<'l, 'h> Spans<'l, 'h> {
             }
             Event::Noted(note) => {
                 if let Note::Acquired { token, .. } = state.history().note(note) {
-                    match state.history().lock_token(*token) {
-                        Some(token) => {
-                            self.tokens.insert(record.node, self.all_tokens.short(token).into())
+                    match state.history().lock_token(*token).zip(self.all_tokens) {
+                        Some((token, all)) => {
+                            self.tokens.insert(record.node, all.short(token).into())
                         }
                         None => self.tokens.remove(&record.node),
                     };

@@ -1,12 +1,14 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use fencepost_scenario::scenario::Fencing;
 use fencepost_timeline::testing;
 use fencepost_world::judge::ViolationKind;
 use serde_json::{Value, json};
 
 use super::data::RunData;
 use super::part::Part;
+use super::section::SectionData;
 use super::*;
 
 fn seed_files() -> Vec<PathBuf> {
@@ -103,6 +105,24 @@ fn every_violation_and_every_fault_that_began_is_drawn() {
 
 /// On scenarios of each kind of servers: a brief chart shows the same events at the same times.
 #[test]
+fn a_brief_chart_shows_tokens_only_if_the_store_checks_them() {
+    let known = fencepost_scenario::corpus::find("paused-holder").unwrap();
+    for fencing in [Fencing::Off, Fencing::ReadsAndWrites] {
+        let scenario = Scenario::from_toml(known.name, known.toml).unwrap();
+        let scenario = scenario.but(|s| s.shop.fencing = fencing);
+        let outcome = scenario.run(scenario.seed).unwrap();
+        let run = &json!(SectionData::brief(&scenario, &outcome).0)["runs"][0];
+        for part in ["marks", "spans"] {
+            assert_eq!(
+                run[part].to_string().contains("token 2"),
+                fencing != Fencing::Off,
+                "{part}"
+            );
+        }
+    }
+}
+
+#[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_brief_chart_leaves_out_only_what_servers_say_among_themselves() {
     for name in ["sentinel-lost-lock", "cluster-minority", "zookeeper-leader-crash", "evicted-lock"]
@@ -111,7 +131,14 @@ fn a_brief_chart_leaves_out_only_what_servers_say_among_themselves() {
         let scenario = Scenario::from_toml(name, known.toml).unwrap();
         let outcome = scenario.run(scenario.seed).unwrap();
         let whole = data(&outcome);
-        let brief = RunData::brief(&outcome, Part::of(&outcome), &[], String::new(), String::new());
+        let brief = RunData::brief(
+            &outcome,
+            Part::of(&outcome),
+            &[],
+            Fencing::Writes,
+            String::new(),
+            String::new(),
+        );
         let brief = json!(brief);
         // Each place in a brief chart is a number of the whole run.
         let numbers = list(&brief, "numbers");

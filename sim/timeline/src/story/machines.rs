@@ -14,7 +14,6 @@ use super::sentinels::Sentinels;
 use super::succession::Succession;
 use super::tokens::Tokens;
 use crate::describe::{State, View as _};
-use crate::judge::ViolationKind;
 use crate::roles::Roles;
 use crate::scenario::Outcome;
 use crate::world::history::{Event, FaultId, History, Record, RecordId, SignedNanos};
@@ -126,13 +125,7 @@ pub struct Machines<'o> {
 
 impl<'o> Machines<'o> {
     pub fn new(outcome: &'o Outcome, roles: &'o Roles, fencing: Fencing) -> Self {
-        let (history, kinds) = (&outcome.run.history, outcome.verdict.kinds());
-        let is_about_tokens = kinds.into_iter().eq([ViolationKind::TokenRegression])
-            || outcome.verdict.books.fenced_off > 0
-                && history.notes().any(|it| {
-                    matches!(it.2, Note::Fenced { .. })
-                        && !crate::describe::compares_key(history, it.1)
-                });
+        let history = &outcome.run.history;
         let ranks = ranks(history, roles);
         Self {
             outcome,
@@ -154,7 +147,7 @@ impl<'o> Machines<'o> {
             copies: Copies::default(),
             stocks: VecMap::new(),
             cuts: Vec::new(),
-            tokens: (fencing != Fencing::Off || is_about_tokens).then(|| Tokens::of(history)),
+            tokens: Tokens::if_they_matter(outcome, fencing),
         }
     }
 

@@ -3,7 +3,10 @@
 use std::collections::BTreeSet;
 
 use fencepost_core::note::Note;
+use fencepost_core::shop::Fencing;
 
+use crate::judge::ViolationKind;
+use crate::scenario::Outcome;
 use crate::world::history::History;
 
 /// The tokens of a run, in ascending order.
@@ -21,6 +24,18 @@ impl Tokens {
             _ => None,
         });
         Self(all.collect::<BTreeSet<u64>>().into_iter().collect())
+    }
+
+    /// `None` if nothing checks the tokens of the run, and it is about something else.
+    pub fn if_they_matter(outcome: &Outcome, fencing: Fencing) -> Option<Self> {
+        let (history, kinds) = (&outcome.run.history, outcome.verdict.kinds());
+        let is_about_tokens = kinds.into_iter().eq([ViolationKind::TokenRegression])
+            || outcome.verdict.books.fenced_off > 0
+                && history.notes().any(|it| {
+                    matches!(it.2, Note::Fenced { .. })
+                        && !crate::describe::compares_key(history, it.1)
+                });
+        (fencing != Fencing::Off || is_about_tokens).then(|| Self::of(history))
     }
 
     /// Returns the last digits if the tokens differ only there, and else the rank: `…303` or `#2`.

@@ -60,8 +60,8 @@ pub fn of(
     told: &[&Told],
 ) -> (Vec<Bar>, Vec<Stretch>) {
     let history = &outcome.run.history;
-    let tokens = Tokens::of(history);
-    let mut spans = Spans::new(of_chart, &tokens);
+    let tokens = (scenario.fencing() != Fencing::Off).then(|| Tokens::of(history));
+    let mut spans = Spans::new(of_chart, tokens.as_ref());
 
     let end = told.last().map_or(SimTime::ZERO, |it| it.step.at);
     // A request of the last step ends a moment after it.
@@ -80,7 +80,7 @@ pub fn of(
         let lane = places(lanes, &[Spot::Node(of_chart[span.lane].node)]).pop();
         let owner =
             of_chart.iter().find(|it| it.number == span.owner).map(|it| history.name(it.node));
-        let shown = lane.zip(look(span, owner.unwrap_or_default(), scenario));
+        let shown = lane.zip(look(span, owner.unwrap_or_default()));
         let Some((lane, (kind, labels))) = shown else { continue };
         let stretch = stretch(span.from, span.to);
         // The chart has more states, such as a hold beside a second one.
@@ -112,13 +112,12 @@ pub fn of(
     (bars, overlaps.iter().map(|it| stretch(it.from, it.to)).filter(has_step).collect())
 }
 
-fn look(span: &Span, owner: &str, scenario: &Scenario) -> Option<(Kind, Vec<String>)> {
+fn look(span: &Span, owner: &str) -> Option<(Kind, Vec<String>)> {
     let label = span.label.clone();
     Some(match span.sign {
         "holds" | "doubly" => {
             let forms = ["believes that it holds the lock", "holds the lock", "holds"];
-            let labels = match label.split_once(", ").filter(|_| scenario.fencing() != Fencing::Off)
-            {
+            let labels = match label.split_once(", ") {
                 Some((_, token)) => {
                     [format!("{}, {token}", forms[0]), label.clone(), token.to_owned()]
                 }

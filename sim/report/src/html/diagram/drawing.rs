@@ -16,7 +16,7 @@ pub const STYLE: &str = include_str!("../page/lanes.css");
 const SCREEN: (i32, i32) = (1280, 720);
 /// A slide enlarges this area, so that the back row can read it.
 const SLIDE: (i32, i32) = (840, 390);
-const MOST_LABEL_LINES: usize = 4;
+const MOST_LABEL_LINES: usize = 6;
 /// The sentences of the steps stand in so many columns.
 const COLUMNS: usize = 3;
 const AXIS: i32 = 40;

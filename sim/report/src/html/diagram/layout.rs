@@ -71,7 +71,7 @@ pub fn wrap(text: &str, room: i32, most_lines: usize) -> Vec<String> {
         let after = |signs: &[char]| rest[..most].rfind(signs).map(|it| it + 1);
         let end = match rest[most..].starts_with(' ') {
             true => Some(most),
-            false => after(&[' ']).or_else(|| after(&['/', ':', '.', '('])),
+            false => after(&[' ']).or_else(|| after(&['/', ':', '.', '(', '-'])),
         };
         // The two halves of a word would read as two words.
         let splits_word =
