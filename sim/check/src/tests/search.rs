@@ -380,13 +380,13 @@ fn the_budget_bounds_the_cures_and_the_fix_and_the_answer_says_so() {
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
-fn a_case_says_whether_its_late_request_is_a_read_or_a_write() {
-    for (settings, request) in [("work=2s", "late read"), ("timeout=3 work=2s", "late write")] {
+fn the_late_request_of_a_crashed_holder_is_a_write() {
+    for settings in ["work=2s", "timeout=3 work=2s"] {
         let name = "holder-killed-late-write";
         // Who excludes `holder-killed` excludes this case too.
         let names = [name, "holder-killed"];
         let found = searched(&question("redis-py", "", settings).unwrap(), &names, "");
         let case = found.cases.iter().find(|it| it.name == name).unwrap();
-        assert!(case.summary.contains(request), "{}", case.summary);
+        assert!(case.summary.contains("late write"), "{}", case.summary);
     }
 }

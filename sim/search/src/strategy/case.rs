@@ -7,6 +7,7 @@
 
 use std::time::Duration;
 
+use fencepost_core::lean::Order as _;
 use fencepost_product::{Act, Need, Row, Sizes, Target, Then};
 use fencepost_world::judge::{Level, ViolationKind};
 
@@ -306,7 +307,9 @@ pub fn worst(field: &Field<'_>, rows: &[Row], slow: Option<Sum>) -> Worst {
                 return worst;
             }
             worst.tally.pairs = round + 1;
-            let spots = field.spots(row, field.hinted(row).chain(field.pair(place, round)));
+            let mut spots = field.spots(row, field.hinted(row).chain(field.pair(place, round)));
+            // The answer shows the first of the worst runs, and that should delay a write if one does.
+            spots.order_by_key(|it| row.act == Act::LateWrite && it.moment.at < it.base.works_from);
             worst.sweep(field, &spots, &|attempt| {
                 let size = size_at(&attempt.spot, row, size_place, round);
                 attempt_at(attempt, field, row, size, slow);
