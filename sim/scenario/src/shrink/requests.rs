@@ -9,7 +9,7 @@
 
 use std::time::Duration;
 
-use super::{Sign, run};
+use super::{LargeRuns, Sign, run};
 use crate::judge::ViolationKind;
 use crate::own::sale::Selection;
 use crate::own::sale::requests::{self, Request};
@@ -36,7 +36,8 @@ impl Scenario {
         });
         let calm = whole.clone().but(|s| s.faults.clear());
         let sign = Sign::of(outcome, kind);
-        let mut search = Search { whole, calm, kind, sign, is_careful: false };
+        let large_runs = LargeRuns::default();
+        let mut search = Search { whole, calm, kind, sign, large_runs, is_careful: false };
         if search.shows(&search.calm).is_some() {
             search.whole.faults.clear();
         }
@@ -58,6 +59,7 @@ struct Search {
     calm: Scenario,
     kind: ViolationKind,
     sign: Sign,
+    large_runs: LargeRuns,
     /// Whether each run is followed by [`Search::is_real`]. That doubles the runs, and few checks need it.
     is_careful: bool,
 }
@@ -153,7 +155,8 @@ impl Search {
     }
 
     fn shows(&self, scenario: &Scenario) -> Option<Outcome> {
-        let outcome = run(scenario, scenario.seed, Some(self.kind)).ok()?;
+        let outcome =
+            self.large_runs.within_limit(|| run(scenario, scenario.seed, Some(self.kind)).ok())?;
         let is_same = outcome.verdict.first(self.kind).is_some()
             && Sign::of(&outcome, self.kind) == self.sign;
         is_same.then_some(outcome)

@@ -147,6 +147,7 @@ fn a_smaller_run_counts_only_if_it_has_the_same_mechanism() {
     let outcome = paused.run(paused.seed).unwrap();
     let mechanism = Mechanism::of(&paused, &outcome, TwoHolders).unwrap();
     let mut smallest = Smallest {
+        large_runs: LargeRuns::default(),
         is_hasty: false,
         scenario: paused.clone(),
         outcome,
