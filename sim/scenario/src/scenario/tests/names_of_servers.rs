@@ -144,3 +144,10 @@ fn the_error_about_a_file_of_a_server_has_options_that_work() {
         assert_eq!(read(kind, "", &options), read(kind, keys, &[]), "{help}");
     }
 }
+
+#[test]
+fn the_error_about_a_file_that_changes_nothing_says_so() {
+    let invalid = Scenario::from_toml("redis.conf", "appendfsync always\n").unwrap_err();
+    let help = invalid.problems()[0].problem.help.clone().unwrap();
+    assert!(help.starts_with("none of its settings changes the model"), "{help}");
+}

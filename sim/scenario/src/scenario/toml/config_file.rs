@@ -53,10 +53,14 @@ fn advice(config: &Config, all: Vec<Pair>) -> String {
         |backend: &&Backend| modelled.iter().filter(|it| matters(it, config, backend)).count();
     let Some(backend) = fitting.min_by_key(lacking) else { return String::new() };
     let (own, foreign): (Vec<_>, Vec<_>) = modelled.iter().partition(|it| has(backend, config, it));
-    let mut text = format!(
-        "give its settings to `fencepost check LIBRARY@{}`, or to `run` or `hunt` of a scenario on these servers:",
+    let commands = format!(
+        "`fencepost check LIBRARY@{}`, or to `run` or `hunt` of a scenario on these servers",
         backend.as_str()
     );
+    let mut text = match own.is_empty() {
+        true => format!("none of its settings changes the model, so give no option to {commands}."),
+        false => format!("give its settings to {commands}:"),
+    };
     for (name, value) in own {
         let is_plain = |it: char| it.is_ascii_alphanumeric() || "-_.".contains(it);
         let _ = match !value.is_empty() && value.chars().all(is_plain) {

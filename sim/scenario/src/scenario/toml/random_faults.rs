@@ -45,14 +45,12 @@ fn random_faults(keys: &mut Keys<'_, '_>, it: &mut Draw) {
                  the lock, or on the client's other connections";
     keys.key("pairs", pairs, Switch, &mut it.pairs);
     let (time, limits) = (|| Maybe(Time::from(ZERO)), &mut it.limits);
-    let pause =
-        "how long the pauses of a run last at most, in all; without this key, there is no limit";
+    let pause = "how long clients and the lock's servers pause in a run at most, in all; without this key, there is no limit";
     keys.key("pause", pause, time(), &mut limits.pause);
     let cut = "the same for the time in which the lock's servers cannot be reached";
     keys.key("cut", cut, time(), &mut limits.cut);
     keys.key("clock", "the same for the errors of the clocks", time(), &mut limits.clock);
-    let late =
-        "the same for the delay of requests to the store; with this key, the store does not crash";
+    let late = "the same for the delay of requests to the store, also by its pauses; with this key, the store does not crash";
     keys.key("late_write", late, time(), &mut limits.late_write);
 }
 
