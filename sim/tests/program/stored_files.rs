@@ -82,6 +82,12 @@ fn scenarios_with_a_stock_in_redis_and_those_that_commands_have_written_run_as_t
     check_runs_of("f714c70e", 9);
 }
 
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn scenarios_with_a_reload_or_with_the_servers_own_names_run_as_they_did() {
+    check_runs_of("0.2.0", 7);
+}
+
 #[track_caller]
 fn check_runs_of(release: &str, count: usize) {
     let digests = text(&format!("digests-{release}.txt"));
@@ -154,6 +160,7 @@ fn a_half_done_hunt_is_shown_as_far_as_it_goes() {
         ("half-done-71d8e5e", "39 of 120"),
         ("half-done-2e70023a", "40 of 120"),
         ("half-done-f714c70e", "57 of 120"),
+        ("half-done-0.2.0", "96 of 120"),
     ] {
         let merged = fencepost(&["merge", path(&stored(name))]);
         assert_eq!(merged.status.code(), Some(130), "{}", stderr(&merged));
@@ -177,6 +184,7 @@ fn a_half_done_hunt_with_the_same_runs_is_resumed_and_ends_like_an_undivided_one
         ("half-done-71d8e5e", 39),
         ("half-done-2e70023a", 40),
         ("half-done-f714c70e", 57),
+        ("half-done-0.2.0", 96),
     ] {
         let half_done = copy_of(name, "same");
         let resumed = resume(&half_done, "0..120");

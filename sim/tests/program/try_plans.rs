@@ -105,16 +105,18 @@ fn each_form_of_a_released_plan_file_passes_after_the_fix() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn stored_plans_fail_before_the_fix_and_not_after_it() {
-    let plans = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/stored/plans-f714c70e");
-    for (name, program, level) in [
-        ("rounds", "SELLER work early", "loses-data"),
-        ("rounds", "SELLER work", "holds"),
-        ("pause", "WORKER work", "loses-data"),
-        ("pause", "WORKER work token", "overlaps"),
-    ] {
-        let plan = plans.join(format!("{name}.json"));
-        let report = answer(&mut tried(&format!("--plan {plan:?} -- {program}")));
-        assert_eq!(report["level"], level, "{name} {program}");
+    let stored = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/stored");
+    for release in ["f714c70e", "0.2.0"] {
+        for (name, program, level) in [
+            ("rounds", "SELLER work early", "loses-data"),
+            ("rounds", "SELLER work", "holds"),
+            ("pause", "WORKER work", "loses-data"),
+            ("pause", "WORKER work token", "overlaps"),
+        ] {
+            let plan = stored.join(format!("plans-{release}/{name}.json"));
+            let report = answer(&mut tried(&format!("--plan {plan:?} -- {program}")));
+            assert_eq!(report["level"], level, "{release} {name} {program}");
+        }
     }
 }
 

@@ -13,6 +13,8 @@ use super::try_program::python_command;
 fn till(options: &str, design: &str) -> Value {
     let folder = folder(&format!("till/{design} {options}").replace(' ', "_"));
     fs::write(folder.join("till.py"), include_str!("till.py")).expect("a folder");
+    let plan = include_str!("../stored/plans-0.2.0/files.json");
+    fs::write(folder.join("stored.json"), plan).expect("a folder");
     let program = |command: &str| format!("python3 -SB till.py {command} {design}");
     let mut command = python_command(&["try", "--copies=2", "--repeat=1", "--format=json"]);
     command.args(options.split_whitespace());
@@ -55,5 +57,14 @@ fn a_fault_comes_between_two_transactions_and_names_no_mistake() {
         let report = till(options, design);
         assert_eq!(report["level"], "loses-data", "{design}: {report:#}");
         assert_eq!(report["collision"], Value::Null, "{design}: {report:#}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_stored_plan_with_a_fault_between_two_transactions_fails_only_before_the_fix() {
+    for (design, level) in [("cache lost-update", "loses-data"), ("cache", "holds")] {
+        let report = till("--plan stored.json", design);
+        assert_eq!(report["level"], level, "{design}: {report:#}");
     }
 }

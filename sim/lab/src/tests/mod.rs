@@ -100,7 +100,7 @@ fn a_fault_stays_with_its_event_when_the_lock_or_the_servers_change() {
 fn stored_addresses_show_the_same_runs() {
     let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/stored/lab-addresses.txt");
     let addresses = std::fs::read_to_string(file).unwrap();
-    assert_eq!(addresses.lines().count(), 14);
+    assert_eq!(addresses.lines().count(), 16);
     for (digest, address) in addresses.lines().map(|it| it.split_once(" #").unwrap()) {
         let parts = Vec::from_iter(address.split('&'));
         let (lesson, changes) = parts.split_first().unwrap();
