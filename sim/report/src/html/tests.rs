@@ -103,7 +103,6 @@ fn every_violation_and_every_fault_that_began_is_drawn() {
     assert_eq!(list(&data, "faults").len(), begun.count());
 }
 
-/// On scenarios of each kind of servers: a brief chart shows the same events at the same times.
 #[test]
 fn a_brief_chart_shows_tokens_only_if_the_store_checks_them() {
     let known = fencepost_scenario::corpus::find("paused-holder").unwrap();
@@ -122,6 +121,7 @@ fn a_brief_chart_shows_tokens_only_if_the_store_checks_them() {
     }
 }
 
+/// On scenarios of each kind of servers: a brief chart shows the same events at the same times.
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_brief_chart_leaves_out_only_what_servers_say_among_themselves() {
