@@ -206,7 +206,8 @@ impl Side for Real {
     }
 
     fn pass(&mut self, ms: u64) {
-        sleep(ms);
+        // A case sleeps so that the followers catch up. On a busy machine, they take longer than the model's.
+        sleep(if self.processes.len() > 1 { ms.max(1_000) } else { ms });
     }
 
     #[expect(clippy::disallowed_methods, reason = "the real server's clock is the host's")]
