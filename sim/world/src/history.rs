@@ -589,7 +589,11 @@ fn command_bytes(arguments: &[bytes::Bytes]) -> u64 {
 }
 
 fn reply_bytes(reply: &Reply) -> usize {
+    /// To ask whether a text is shared takes a call, which only a large one is worth.
+    const LARGE: usize = 4096;
     match reply {
+        // The reply shares the value with the server, and the command that stored it has counted it.
+        Reply::Bulk(text) if text.len() > LARGE && !text.is_unique() => 0,
         Reply::Bulk(text) | Reply::Verbatim(text) => text.len(),
         Reply::Array(all) | Reply::Map(all) | Reply::Push(all) => {
             all.iter().map(|it| size_of_val(it) + reply_bytes(it)).sum()

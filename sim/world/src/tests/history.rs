@@ -149,3 +149,12 @@ fn a_run_says_its_seed_its_length_and_its_work() {
     assert_eq!((run.seed, run.simulated), (7, ms(1000)));
     assert!(run.events as usize >= run.history.messages().len() * 2);
 }
+
+#[test]
+fn a_large_value_that_the_server_keeps_counts_in_no_reply() {
+    use fencepost_core::wire::redis::Reply;
+    let counted = |text| crate::history::payload_bytes(&Message::RedisReply(Reply::Bulk(text)));
+    let value = bytes::Bytes::from(vec![b'x'; 1 << 20]);
+    assert_eq!(counted(value.clone()), 0);
+    assert_eq!(counted(value), 1 << 20);
+}
