@@ -42,6 +42,8 @@ pub struct Shown {
     pub row: Row,
     pub size: Duration,
     pub targets: usize,
+    /// Whether a late write has met a read. It is tried at each request to the store.
+    pub delays_read: bool,
     /// Where the faults began.
     pub(crate) hint: Option<Hint>,
     /// How long a rival that waited was kept from the lock.
@@ -66,6 +68,7 @@ impl Shown {
             row: NO_FAULT,
             size: Duration::ZERO,
             targets: 0,
+            delays_read: false,
             hint: None,
             blocked: Duration::ZERO,
             stays_blocked: false,

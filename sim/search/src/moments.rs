@@ -17,6 +17,7 @@ use fencepost_core::lookup::Lookup;
 use fencepost_core::machine::NodeId;
 use fencepost_core::message::Sort;
 use fencepost_core::note::Note;
+use fencepost_core::shop::ShopRequest;
 use fencepost_world::history::{Event, History, MessageId, Record};
 use fencepost_world::{Role, SimTime};
 
@@ -59,6 +60,8 @@ pub struct Moment {
     pub is_timed: bool,
     /// Whether the message is an answer that has waited for the server's disk.
     pub follows_disk: bool,
+    /// Whether the message is a request that reads the stock.
+    pub is_read: bool,
 }
 
 impl Moment {
@@ -190,11 +193,12 @@ pub fn timed_request(all: &[Moment], repeats_from: Duration) -> Option<String> {
     timed.find(|it| is_rare(it.kind.name.as_str())).map(|it| it.kind.name.clone())
 }
 
-/// The parts of a [`Kind`] that the message decides. The default stands for no message.
+/// The parts of a [`Moment`] that the message decides. The default stands for no message.
 #[derive(Clone, Default)]
 struct Topic {
     name: String,
     is_of_store: bool,
+    is_read: bool,
 }
 
 struct Finder<'h> {
@@ -234,7 +238,11 @@ impl Finder<'_> {
         let is_own = record.node == self.client;
         match record.event {
             Event::Connecting { peer, .. } if is_own => {
-                let topic = Topic { name: CONNECT.to_owned(), is_of_store: self.is_store(peer) };
+                let topic = Topic {
+                    name: CONNECT.to_owned(),
+                    is_of_store: self.is_store(peer),
+                    is_read: false,
+                };
                 let is_chatter = false;
                 self.add_around_sending(record, topic, peer, is_chatter);
             }
@@ -257,14 +265,15 @@ impl Finder<'_> {
 
     fn client_sends(&mut self, record: &Record, id: MessageId) {
         let sent = self.history.message(id);
-        let is_of_store =
-            self.is_store(sent.to) || self.history.shop_request(&sent.message).is_some();
+        let request = self.history.shop_request(&sent.message);
+        let is_of_store = self.is_store(sent.to) || request.is_some();
+        let is_read = matches!(request, Some(ShopRequest::Read { .. }));
         let is_server = matches!(self.history.role(sent.to), Some(Role::Server | Role::Replica));
         let is_chatter = sent.message.sort() == Sort::Chatter;
         if is_server && !is_of_store && !is_chatter {
             self.own_server = Some(sent.to);
         }
-        let topic = Topic { name: sent.message.name().into_owned(), is_of_store };
+        let topic = Topic { name: sent.message.name().into_owned(), is_of_store, is_read };
         self.requests.insert(sent.to, topic.clone());
         self.add_around_sending(record, topic, sent.to, is_chatter);
     }
@@ -275,6 +284,7 @@ impl Finder<'_> {
         let topic = Topic {
             name: format!("{} {}", message.name(), request.map_or("", |it| &it.name)),
             is_of_store: self.is_store(record.node) || request.is_some_and(|it| it.is_of_store),
+            is_read: false,
         };
         self.last_request_followed_timer = false;
         self.coming.push(Coming { message: id, place: self.all.len() });
@@ -292,7 +302,7 @@ impl Finder<'_> {
         // A fault at these messages ends the order. Only a later one can go unnoticed.
         let is_stock_on_lock_server = is_of_store && !self.is_store(from);
         if is_stock_on_lock_server && self.state == State::Holding {
-            let topic = Topic { name, is_of_store };
+            let topic = Topic { name, is_of_store, is_read: false };
             let follows_input = true;
             self.add(at + INSTANT, Phase::Working, topic, from, follows_input);
         }
@@ -323,7 +333,7 @@ impl Finder<'_> {
     /// begins before it.
     fn keepalive(&mut self, at: Duration, from: NodeId, to: NodeId) {
         if to == self.client {
-            let topic = Topic { name: "tcp-keepalive".to_owned(), is_of_store: false };
+            let topic = Topic { name: "tcp-keepalive".to_owned(), ..Topic::default() };
             let follows_input = true;
             self.add(at - INSTANT, Phase::Coming, topic, from, follows_input);
         }
@@ -333,7 +343,7 @@ impl Finder<'_> {
         &mut self,
         at: Duration,
         phase: Phase,
-        Topic { name, is_of_store }: Topic,
+        Topic { name, is_of_store, is_read }: Topic,
         peer: NodeId,
         follows_input: bool,
     ) {
@@ -351,6 +361,7 @@ impl Finder<'_> {
             own_server: self.own_server.map(name_of),
             follows_input,
             is_timed: self.last_request_followed_timer,
+            is_read,
             follows_disk: phase == Phase::Coming
                 && self.last_disk == Some(DiskDone { server: peer, at: at - INSTANT }),
         });
@@ -379,6 +390,7 @@ mod tests {
             follows_input: false,
             is_timed: true,
             follows_disk: false,
+            is_read: false,
         };
         let polls = (0..86_400).map(|second| request(second, "poll"));
         let all = Vec::from_iter(polls.chain([request(86_400, "renew")]));

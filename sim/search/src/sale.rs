@@ -303,6 +303,7 @@ fn plan(
         follows_input: false,
         is_timed: false,
         follows_disk: false,
+        is_read: false,
     };
     let scene = Scene {
         facts: &facts,

@@ -47,6 +47,7 @@ fn moment(phase: Phase, peer: &str) -> Moment {
         follows_input: phase == Phase::Sent,
         is_timed: false,
         follows_disk: false,
+        is_read: false,
     }
 }
 

@@ -4,10 +4,9 @@ use std::fmt;
 use std::time::Duration;
 
 use fencepost_product::{Act, Group, Need, Row};
-use fencepost_scenario::scenario::{Outcome, Scenario};
+use fencepost_scenario::scenario::Scenario;
 use fencepost_search::table::{KILLED, KILLED_LATE_WRITE, NO_FAULT, POWER_LOSS, SERVER_DOWN};
 use fencepost_search::{Facts, Shown, Subject as _, Worst};
-use fencepost_world::history::Event;
 use fencepost_world::judge::{Level, ViolationKind};
 use serde::Serialize;
 
@@ -141,9 +140,7 @@ impl Case {
                 .as_ref()
                 .map_or(result(&shown.kinds), |it| effect(&scenario, it, &shown.kinds));
             self.condition = Condition::of(shown, subject.facts());
-            let in_words = match outcome
-                .is_some_and(|it| shown.row.name == KILLED_LATE_WRITE.name && delays_read(&it))
-            {
+            let in_words = match shown.row.name == KILLED_LATE_WRITE.name && shown.delays_read {
                 true => "a crashed holder's late read",
                 false => shown.row.in_words,
             };
@@ -240,10 +237,4 @@ impl Case {
         }
         self
     }
-}
-
-/// A late write is tried at each request to the store, and the first one that fails can be a read.
-fn delays_read(outcome: &Outcome) -> bool {
-    let history = &outcome.run.history;
-    history.records().iter().any(|it| matches!(it.event, Event::Held(held) if history.message(held).message.word() == "read"))
 }

@@ -381,11 +381,13 @@ fn the_budget_bounds_the_cures_and_the_fix_and_the_answer_says_so() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_late_request_of_a_crashed_holder_is_a_write() {
-    for settings in ["work=2s", "timeout=3 work=2s"] {
+    for (lock, settings) in
+        [("redis-py", "work=2s"), ("redis-py", "timeout=3 work=2s"), ("redisson", "work=2s")]
+    {
         let name = "holder-killed-late-write";
         // Who excludes `holder-killed` excludes this case too.
         let names = [name, "holder-killed"];
-        let found = searched(&question("redis-py", "", settings).unwrap(), &names, "");
+        let found = searched(&question(lock, "redis", settings).unwrap(), &names, "");
         let case = found.cases.iter().find(|it| it.name == name).unwrap();
         assert!(case.summary.contains("late write"), "{}", case.summary);
     }

@@ -5,9 +5,9 @@
 //!
 //! A case ends at its first run that loses data. That can hide a stuck lock at a later moment.
 
+use std::cmp::Ordering;
 use std::time::Duration;
 
-use fencepost_core::lean::Order as _;
 use fencepost_product::{Act, Need, Row, Sizes, Target, Then};
 use fencepost_world::judge::{Level, ViolationKind};
 
@@ -30,7 +30,8 @@ const FIRST_SIZE: usize = 0;
 /// The result of one case.
 #[derive(Clone, Debug, Default)]
 pub struct Worst {
-    /// The first of the runs with the worst level. If all hold, the one with the longest wait.
+    /// The first of the runs with the worst level. If all hold, the one with the longest wait. A late write
+    /// comes before a late read.
     pub run: Option<Shown>,
     pub longest_wait: Wait,
     /// Whether some run has ended without a further grant.
@@ -84,8 +85,12 @@ impl Worst {
             self.longest_wait = Wait { length: shown.blocked, is_in_vain: shown.stays_blocked };
         }
         self.stays_blocked |= shown.stays_blocked;
-        let is_worse = shown.level() > self.level() || waits_longer && self.level() == Level::Holds;
-        if self.run.is_none() || is_worse {
+        let rank = |it: &Shown| (it.level(), !it.delays_read);
+        let replaces = |kept: &Shown| match rank(&shown).cmp(&rank(kept)) {
+            Ordering::Equal => waits_longer && kept.level() == Level::Holds,
+            order => order.is_gt(),
+        };
+        if self.run.as_ref().is_none_or(replaces) {
             self.run = Some(shown);
         }
     }
@@ -307,9 +312,7 @@ pub fn worst(field: &Field<'_>, rows: &[Row], slow: Option<Sum>) -> Worst {
                 return worst;
             }
             worst.tally.pairs = round + 1;
-            let mut spots = field.spots(row, field.hinted(row).chain(field.pair(place, round)));
-            // The answer shows the first of the worst runs, and that should delay a write if one does.
-            spots.order_by_key(|it| row.act == Act::LateWrite && it.moment.at < it.base.works_from);
+            let spots = field.spots(row, field.hinted(row).chain(field.pair(place, round)));
             worst.sweep(field, &spots, &|attempt| {
                 let size = size_at(&attempt.spot, row, size_place, round);
                 attempt_at(attempt, field, row, size, slow);

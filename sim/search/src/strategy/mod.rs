@@ -17,7 +17,7 @@ pub mod sums;
 
 use std::time::Duration;
 
-use fencepost_product::Row;
+use fencepost_product::{Act, Row};
 use fencepost_world::judge::Level;
 use rayon::prelude::*;
 
@@ -163,6 +163,7 @@ pub fn label(attempt: &mut Attempt<'_>, row: &Row, size: Duration) {
     for run in &mut attempt.runs {
         run.row = *row;
         run.size = size;
+        run.delays_read = row.act == Act::LateWrite && attempt.spot.moment.is_read;
         run.hint =
             run.has_violation().then(|| attempt.spot.base.hint(row.name, attempt.spot.moment));
     }

@@ -154,6 +154,7 @@ impl Moment {
                 || phase == Phase::BeforeSending && !self.follows_timer,
             is_timed: self.follows_timer,
             follows_disk: false,
+            is_read: false,
         }
     }
 }
