@@ -7,6 +7,7 @@ use fencepost_faults::show;
 use fencepost_faults::toml::{Accepts, Row, near_miss, parse_duration, same_name};
 use fencepost_product::Warning;
 use fencepost_scenario::scenario::{Backend, Recipe, Section, Version, sections};
+use fencepost_scenario::setting::SERVER_TIMEOUT;
 use fencepost_scenario::setting::SettingError;
 
 use super::NoQuestion;
@@ -34,9 +35,6 @@ const NOTHING: [&str; 4] = ["none", "null", "nil", "infinite"];
 
 /// All negative numbers count as this one.
 const NEGATIVE: &str = "-1";
-
-/// Without `backend.` before it, this key of `redis.conf` is more likely meant for the library.
-const SERVER_TIMEOUT: &str = "timeout";
 
 const VERSION: &str = "backend.version";
 

@@ -15,6 +15,9 @@ use toml_edit::{DocumentMut, InlineTable, Item, Key, Table, Value};
 pub use self::read::{Unsettable, document, read_changed, read_with};
 use crate::scenario::Backend;
 
+/// Without `backend.` before it, this key of `redis.conf` is more likely meant for the lock.
+pub const SERVER_TIMEOUT: &str = "timeout";
+
 /// A key of a scenario file and its new value.
 #[derive(Clone, Debug)]
 pub struct Setting {
@@ -196,7 +199,7 @@ fn read_key(text: &str) -> Result<Vec<String>, SettingError> {
     let keys = Key::parse(text).map_err(|_| SettingError::NoKey { text: text.to_owned() })?;
     let mut names: Vec<String> = keys.iter().map(|key| key.get().to_owned()).collect();
     let mut configs = Backend::list().iter().filter_map(Backend::config);
-    if configs.any(|it| it.knows(&names.join("."))) {
+    if names != [SERVER_TIMEOUT] && configs.any(|it| it.knows(&names.join("."))) {
         names = vec!["backend".to_owned(), names.join(".")];
     }
     if names == ["seed"] { Err(SettingError::Seed) } else { Ok(names) }

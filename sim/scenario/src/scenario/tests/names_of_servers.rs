@@ -151,3 +151,16 @@ fn the_error_about_a_file_that_changes_nothing_says_so() {
     let help = invalid.problems()[0].problem.help.clone().unwrap();
     assert!(help.starts_with("none of its settings changes the model"), "{help}");
 }
+
+#[test]
+fn a_timeout_is_that_of_the_server_only_with_its_section() {
+    let set = |it: &str| {
+        crate::setting::read_with(
+            "",
+            "backend.kind = 'redis'\nlock.recipe = 'redis-py'",
+            &[it.parse().unwrap()],
+        )
+    };
+    assert!(set("timeout=20").is_err());
+    assert!(set("backend.timeout=20").unwrap().to_toml().contains("timeout_s = 20"));
+}
