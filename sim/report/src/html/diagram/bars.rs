@@ -1,6 +1,5 @@
 //! The states that last through a step: holds, leases, the stock and faults.
 
-use fencepost_core::shop::Fencing;
 use fencepost_scenario::scenario::{Outcome, Scenario};
 use fencepost_timeline::describe::{LATE, walk};
 use fencepost_timeline::explain::Told;
@@ -60,7 +59,7 @@ pub fn of(
     told: &[&Told],
 ) -> (Vec<Bar>, Vec<Stretch>) {
     let history = &outcome.run.history;
-    let tokens = (scenario.fencing() != Fencing::Off).then(|| Tokens::of(history));
+    let tokens = Tokens::if_they_matter(outcome, scenario.fencing());
     let mut spans = Spans::new(of_chart, tokens.as_ref());
 
     let end = told.last().map_or(SimTime::ZERO, |it| it.step.at);
