@@ -66,7 +66,7 @@ pub const KILLED_LATE_WRITE: Row = Row {
     ..Row::named("holder-killed-late-write", "a crashed holder's late write")
 };
 
-/// A rolling deploy. Only a real program can meet it, and only if the user names it.
+/// A rolling deploy. Only a real program can meet it.
 pub const SIGTERM: Row = Row { group: Group::Everyday, ..Row::named("sigterm", "SIGTERM") };
 /// The connection of one call stays open and silent. Only a real program can meet it, and only if
 /// the user names it.

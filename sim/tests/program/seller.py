@@ -7,6 +7,7 @@ Released plans name its requests, so these have to stay as they are. Without a w
     early       releases before its write          no-expiry   has no lease
     sends-again repeats an order after an error    looks-first takes its lock in two steps
     frees       releases at SIGTERM, and writes    calls       calls HOOK_PATH under its lock, without a time-out
+    deletes     works for 3 s. At SIGTERM, it deletes the lock, whoever has it, and exits
     hints       is correct, and sends `103 Early Hints` before each answer
     reenters    lets all threads of the holder's process in. The form `pairs` of `buy` sends two orders to each copy
 """
@@ -62,7 +63,7 @@ def sell() -> int:
         if way == "calls":
             send(HOOK, f"POST {os.environ['HOOK_PATH']} HTTP/1.1\r\n\r\n").recv(999)
         left = int(redis("GET", "left"))
-        time.sleep(0.2)
+        time.sleep(3 if way == "deletes" else 0.2)
         if way == "early":
             release()
         try:
@@ -83,6 +84,9 @@ def stop(*_: object) -> None:
     is_stopping = True
     if way == "frees":
         _thread.start_new_thread(release, ())
+    if way == "deletes":
+        redis("DEL", "lock")
+        os._exit(0)
 
 
 def answer(guest: int) -> None:

@@ -308,3 +308,25 @@ fn a_report_of_a_stuck_queue_shows_the_first_znode_and_the_last_requests_of_its_
     assert!(rows(&report).iter().any(|it| it.contains("/orders")), "{report:#}");
     assert_eq!(report["collision"]["fix"], Value::Null);
 }
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_deploy_is_an_everyday_fault_after_which_a_lock_may_wait_for_its_lease() {
+    let result = |options: &str, way: &str| {
+        let report = answer(tried(&format!("{options} -- SELLER work {way}")).env("LEASE", "60"));
+        (report["level"].clone(), report["collision"]["mistake"].clone())
+    };
+    let released = ("loses-data".into(), "release-before-commit".into());
+    assert_eq!(result("--assume everyday", "frees"), released);
+    assert_eq!(result("--assume everyday,holder-killed=never", "frees").0, "holds");
+    assert_eq!(result("--assume everyday", "").0, "holds");
+    let stored = "--plan ../stored/plans-0.2.0/deploy.json";
+    assert_eq!((result(stored, "frees"), result(stored, "").0), (released, "holds".into()));
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_deploy_also_hits_a_copy_that_waits_for_the_lock() {
+    let report = answer(tried("--assume everyday -- SELLER work deletes").env("LEASE", "60"));
+    assert_eq!(report["level"], "loses-data", "{report:#}");
+}

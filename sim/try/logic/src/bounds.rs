@@ -191,7 +191,7 @@ pub fn work_goes_on_by(
     let turn = (fleet.period + kind.length) * items;
     match settings.max_wait {
         // A copy that ends in good order need not leave its lock to the lease.
-        Some(most) if round.row == SIGTERM => Some(healed + most + turn),
+        Some(most) if round.row == SIGTERM && !round.may_leave_lock => Some(healed + most + turn),
         // Without a time-out of its own, each request waits for minutes until TCP gives up the
         // server.
         most if round.keeps_server_down() => {

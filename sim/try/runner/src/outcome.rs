@@ -62,6 +62,7 @@ pub(crate) struct Context {
     pub groups: Vec<GroupReport>,
     pub extent: Option<String>,
     pub gap: Option<&'static str>,
+    pub has_deploy: bool,
     /// Whether a second run in virtual time had the same digest. `None` without such a run.
     pub replays: Option<bool>,
     pub evidence: Evidence,
@@ -74,8 +75,9 @@ pub(crate) struct Context {
 
 impl Trial {
     pub(crate) fn of(answer: Answer, settings: Arc<Settings>) -> Self {
-        let Answer { run, causes, doubts, warnings, evidence, groups, extent, gap, .. } =
-            answer.with_provisos();
+        let Answer {
+            run, causes, doubts, warnings, evidence, groups, extent, gap, has_deploy, ..
+        } = answer.with_provisos();
         let (log, secrets) = (&run.log, Arc::new(Secrets::of(&run.log)));
         let (scenario, mut shown) = (scenario(&run, &settings, &secrets), log.run.clone());
         secrets.hide_in(&mut shown.history);
@@ -99,6 +101,7 @@ impl Trial {
                 groups: reports(groups),
                 extent,
                 gap,
+                has_deploy,
                 replays: None,
                 evidence,
                 notes: Vec::new(),

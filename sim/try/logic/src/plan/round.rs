@@ -97,6 +97,9 @@ pub struct Round {
     /// See [`Attempt::split_vote`].
     #[serde(default, skip_serializing_if = "is_default", with = "format::time")]
     pub split_vote: Duration,
+    /// Whether a copy may leave its lock to the lease after SIGTERM, as it does in a crash.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub may_leave_lock: bool,
     #[serde(default, skip_serializing_if = "is_default")]
     pub prelude: Prelude,
     /// Whether the job begins just after a rival's write, and the outage just after the job's read.
@@ -179,6 +182,7 @@ impl Round {
             then: Sum::default(),
             then_cut: Duration::ZERO,
             split_vote: Duration::ZERO,
+            may_leave_lock: false,
             prelude: Prelude::None,
             is_early: false,
         }

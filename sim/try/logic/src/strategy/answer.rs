@@ -38,6 +38,8 @@ pub struct Answer {
     pub extent: Option<String>,
     /// What that search could not cover, and why.
     pub gap: Option<&'static str>,
+    /// Whether that search has sent SIGTERM.
+    pub has_deploy: bool,
     /// Whether a doubt or a warning tells of a lost write.
     pub(super) shows_rollback: bool,
 }
@@ -121,6 +123,7 @@ impl Answer {
             groups: Vec::new(),
             extent: None,
             gap: None,
+            has_deploy: false,
             shows_rollback: run.findings.rollback.is_some(),
             run,
         }

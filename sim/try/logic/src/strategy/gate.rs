@@ -8,8 +8,9 @@
 //! | `Outage`                | attempts | attempts         | both     | both      | both          |
 //! | `Other`                 | attempts | attempts         | attempts | attempts  | attempts      |
 //!
-//! Only rounds make `sigterm` and `no-answer`. For each kind of program, late messages follow a
-//! plain `try` and `--assume`, and free runs follow a pass of `--faults`.
+//! Only rounds make `sigterm` and `no-answer`. A plain `try` and `--assume` include `sigterm` if the
+//! rounds see all the work. For each kind of program, late messages follow these two, and free runs
+//! follow a pass of `--faults`.
 //!
 //! No round is played if the first run loses data, gets stuck or has a doubt.
 
@@ -17,7 +18,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use fencepost_product::{Group, Need, Row, Then};
-use fencepost_search::table::{self, CUT, EVERYDAY, SERVER_AHEAD, SPLIT_BRAIN};
+use fencepost_search::table::{self, CUT, EVERYDAY, HOLDER_KILLED, SERVER_AHEAD, SPLIT_BRAIN};
 use fencepost_search::{Facts, Limits};
 use fencepost_world::judge::Level;
 
@@ -211,8 +212,9 @@ pub fn play_rounds(
                 play_groups(&mut player, &of_rounds, limits, named)?;
                 after.complete(&player, &rows, of_attempts, limits);
             }
+            let has_deploy = player.sees_all && cases.is_empty() && rows.contains(&HOLDER_KILLED);
             if !player.results().any(FaultResult::has_lost_data) {
-                player.play(&by_name)?;
+                player.play(&if has_deploy { Wanted::deploy() } else { by_name })?;
             }
             after.by_case = player.by_case;
             after.runs = player.runs;

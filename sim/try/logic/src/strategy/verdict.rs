@@ -266,7 +266,8 @@ fn conclude(
         .as_ref()
         .filter(|_| !runner.is_stopped())
         .and_then(|it| it.gap(runner.settings()));
-    Ok(Answer { gap, groups, extent, evidence, ..answer })
+    let has_deploy = search.within().any(|it| it.attempt.row == table::SIGTERM);
+    Ok(Answer { gap, has_deploy, groups, extent, evidence, ..answer })
 }
 
 /// Returns a doubt if a case has no result, although nothing has hindered the search.

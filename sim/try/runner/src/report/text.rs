@@ -316,7 +316,9 @@ fn not_tried(trial: &Trial) -> Vec<String> {
     groups
         .chain(trial.context.gap.map(str::to_owned))
         .chain(by_name.then(|| {
-            "a deploy and a call that hangs: run `--faults sigterm,no-answer` too".to_owned()
+            let deploy =
+                if trial.context.has_deploy { "the wait after a deploy," } else { "a deploy" };
+            format!("{deploy} and a call that hangs: run `--faults sigterm,no-answer` too")
         }))
         .collect()
 }

@@ -190,7 +190,7 @@ pub const REPEATED_WRITE: Cause = cause(
 );
 pub const NO_TRANSACTION: Cause = cause(
     Mistake::NoTransaction,
-    "put all writes of an order into one transaction",
+    "put all writes of an order into one transaction, and commit it only after the last one",
     &[Write, MissingWrite],
     &[MixedJobs, OnlyToken],
 );

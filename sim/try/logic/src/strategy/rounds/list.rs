@@ -38,6 +38,8 @@ pub struct Wanted {
     pub sum: Sum,
     /// See [`Round::split_vote`].
     pub split_vote: Duration,
+    /// See [`Round::may_leave_lock`].
+    pub may_leave_lock: bool,
 }
 
 impl Wanted {
@@ -73,7 +75,13 @@ impl Wanted {
                 clock: size_in_sum(SERVER_AHEAD),
             },
             split_vote: limits.of(CUT.name).map_or(EVERYDAY, |it| it.min(EVERYDAY)),
+            may_leave_lock: false,
         }
+    }
+
+    /// Returns a deploy that the user has not asked for. A program need not handle SIGTERM, but a handler must lose no data.
+    pub fn deploy() -> Self {
+        Self { rows: vec![(SIGTERM, None)], may_leave_lock: true, ..Self::default() }
     }
 
     /// Returns those of the named faults that hit a copy and are no case.
@@ -102,6 +110,7 @@ impl Wanted {
             rows: vec![(Row { act, ..round.row }, Some(round.size))],
             sum: Sum { pause, cut: round.then_cut, ..round.then },
             split_vote: round.split_vote,
+            may_leave_lock: round.may_leave_lock,
         }
     }
 
@@ -201,7 +210,13 @@ impl<'l> List<'l> {
                 // No signal comes between the requests of one pipeline.
                 let mut steps = self.steps(|_| true);
                 steps.dedup_by_key(|it| (it.offset, &it.server));
-                before(steps, Duration::ZERO)
+                let may_leave_lock = self.wanted.may_leave_lock;
+                // A handler can also release a lock that its copy only waits for. The holder then
+                // has all its work ahead, in which a new copy can start.
+                let at_waiter = |it| Round { hits_waiter: Some(0), phase: Phase::Coming, ..it };
+                let waiter = before(first_use.collect(), Duration::ZERO).into_iter().map(at_waiter);
+                let rounds = before(steps, Duration::ZERO).into_iter().chain(waiter);
+                rounds.map(|it| Round { may_leave_lock, ..it }).collect()
             }
             _ if row == NO_ANSWER => before(self.calls(), Duration::ZERO),
             _ if row.name == SERVER_DOWN.name => self.server_down(row),
