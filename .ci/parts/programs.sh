@@ -19,8 +19,9 @@ part-try-programs() {
     real random_programs "$fencepost" --reports
     real random_programs "$fencepost" correct
     real random_programs "$fencepost" hard "${some[@]}"
-    real random_programs "$fencepost" wide
 }
+
+part-try-systems() { real random_programs "$fencepost" wide; }
 
 part-try-databases() {
     local always=(example pool mariadb outside own-servers batch logins-postgres leftovers rolled-back secret-columns)

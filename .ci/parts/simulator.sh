@@ -24,7 +24,9 @@ second_tier() {
     .ci/long "$@" "${skip[@]}"
 }
 
-part-long() { run second_tier ${ALL:+--tests} --; }
+part-long() { run second_tier --test claims --test={beside,browser,four_systems,own_code,replay} --lib --no-fail-fast --; }
+
+part-long-program() { run second_tier --test program --test serve --bin fencepost --no-fail-fast --; }
 
 part-browser() {
     run npm install --silent --no-save --prefix target/mermaid mermaid@11
@@ -86,7 +88,12 @@ part-digests() {
 
 part-manual() {
     optimised
-    run .ci/manual links names quotes commands figures readme size
+    run .ci/manual links names quotes figures readme size
+}
+
+part-commands() {
+    optimised
+    run .ci/manual commands
 }
 
 part-tables() {
