@@ -63,7 +63,9 @@ def sell() -> int:
         if way == "calls":
             send(HOOK, f"POST {os.environ['HOOK_PATH']} HTTP/1.1\r\n\r\n").recv(999)
         left = int(redis("GET", "left"))
-        time.sleep(3 if way == "deletes" else 0.2)
+        time.sleep(0.2)
+        if way == "deletes":
+            time.sleep(3)
         if way == "early":
             release()
         try:
