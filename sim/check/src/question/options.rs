@@ -7,8 +7,7 @@ use fencepost_faults::show;
 use fencepost_faults::toml::{Accepts, Row, near_miss, parse_duration, same_name};
 use fencepost_product::Warning;
 use fencepost_scenario::scenario::{Backend, Recipe, Section, Version, sections};
-use fencepost_scenario::setting::SERVER_TIMEOUT;
-use fencepost_scenario::setting::SettingError;
+use fencepost_scenario::setting::{SERVER_TIMEOUT, SettingError};
 
 use super::NoQuestion;
 use super::typed_time::Typed;
