@@ -6,6 +6,11 @@ part-test-build() { run cargo test --no-run; }
 # The README's command.
 part-test() { run cargo test; }
 
+# These guard the user's data, so they run each time. They need real servers, which the README's command must not.
+part-own-servers() {
+    run cargo test --test program -- --ignored the_users_rows_stay_unless a_program_reaches_a_real_redis
+}
+
 # Sets `skip` to a `--skip` for each test of .ci/slow-tests that this run leaves out.
 choose_slow_tests() {
     local slow functions drawn

@@ -152,6 +152,7 @@ fn assert_stopped(output: &Output, name: &str, peer: &str, has_fallen_back: bool
 const ROLES: [&str; 3] = ["--setup", "copy 1", "--verify"];
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "needs PostgreSQL and redis-server")]
 fn the_users_rows_stay_unless_the_user_asks_for_real_time() {
     let own = OwnServers::start("rows");
     for way in [None, Some("real-clock")] {
@@ -214,22 +215,28 @@ fn no_kind_of_socket_leads_out_of_the_run() {
     assert!(unix_datagrams.set_nonblocking(true).is_ok() && unix_datagrams.recv(&mut [0]).is_err());
 }
 
-#[test]
-fn a_program_reaches_its_own_sockets_and_the_servers_of_the_run_on_both_clocks() {
-    let folder = Folder::new("inside");
+/// Tries a worker that uses its own sockets first, and checks that it sells all items on this clock.
+fn assert_sells(name: &str, start: &str, options: &[&str], time: &str) {
+    let folder = Folder::new(name);
     drop(UnixListener::bind(folder.0.join("left-over")).expect("a socket"));
     let own = UdpSocket::bind("127.0.0.1:0").expect("a port");
     let port = own.local_addr().expect("an address").port().to_string();
     let worker = format!("$APP inside $PWD && python3 -S {} lease=30000", path(&worker_path()));
-    for (start, with, time) in [
-        ("", None, "virtual"),
-        ("$APP needs real-clock;", None, "real"),
-        ("$APP needs real-clock;", Some("--with=redis-server"), "real"),
-    ] {
-        let mut command = folder.command(with.as_slice(), &format!("{start} {worker}"));
-        let report = json(&command.env("OWN_UDP_PORT", &port).output().expect("starts"));
-        assert_eq!((&report["time"], &report["sold"]), (&time.into(), &10.into()), "{report:#}");
-    }
+    let mut command = folder.command(options, &format!("{start} {worker}"));
+    let report = json(&command.env("OWN_UDP_PORT", &port).output().expect("starts"));
+    assert_eq!((&report["time"], &report["sold"]), (&time.into(), &10.into()), "{report:#}");
+}
+
+#[test]
+fn a_program_reaches_its_own_sockets_and_the_servers_of_the_run_on_both_clocks() {
+    assert_sells("inside", "", &[], "virtual");
+    assert_sells("inside", "$APP needs real-clock;", &[], "real");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "needs redis-server")]
+fn a_program_reaches_a_real_redis_of_the_run_after_a_fallback() {
+    assert_sells("real-redis", "$APP needs real-clock;", &["--with=redis-server"], "real");
 }
 
 #[test]
