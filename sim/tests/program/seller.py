@@ -8,6 +8,7 @@ Released plans name its requests, so these have to stay as they are. Without a w
     sends-again repeats an order after an error    looks-first takes its lock in two steps
     frees       releases at SIGTERM, and writes    calls       calls HOOK_PATH under its lock, without a time-out
     deletes     works for 3 s. At SIGTERM, it deletes the lock, whoever has it, and exits
+    dies        is correct, and has no handler for SIGTERM
     hints       is correct, and sends `103 Early Hints` before each answer
     reenters    lets all threads of the holder's process in. The form `pairs` of `buy` sends two orders to each copy
 """
@@ -142,7 +143,8 @@ elif task == "buy":
         except OSError:
             time.sleep(1)
 elif task == "work":
-    _signal.signal(_signal.SIGTERM, stop)
+    if way != "dies":
+        _signal.signal(_signal.SIGTERM, stop)
     time.sleep(int(os.environ["FENCEPOST_COPY"]) / 10)
     while not is_stopping and sell() != 410:
         time.sleep((30 if way == "calls" else 1) + os.urandom(1)[0] / 999)

@@ -320,6 +320,8 @@ fn a_deploy_is_an_everyday_fault_after_which_a_lock_may_wait_for_its_lease() {
     assert_eq!(result("--assume everyday", "frees"), released);
     assert_eq!(result("--assume everyday,holder-killed=never", "frees").0, "holds");
     assert_eq!(result("--assume everyday", "").0, "holds");
+    assert_eq!(result("--assume everyday", "dies").0, "holds");
+    assert_eq!(result("--faults sigterm", "dies").0, "gets-stuck");
     let stored = "--plan ../stored/plans-0.2.0/deploy.json";
     assert_eq!((result(stored, "frees"), result(stored, "").0), (released, "holds".into()));
 }
