@@ -177,6 +177,7 @@ HARD = [
     Design("service", "one", "lease", "refused", "mariadb", 60, 15, 3, "everyday", "loser-releases"),
     Design("service", "two", "watchdog", "refused", "redis", 0, 15, 3, "everyday", "early-check"),
     Design("worker", "once", "watchdog", "waits", "mariadb", 60, 15, 3, "everyday", "watchdog-outlives"),
+    Design("consumer", "two", "lease-row", "refused", "postgres", 0, 15, 2, "everyday", "retry-after-release"),
 ]
 # The seed `correct` has one program of each form.
 CORRECT = [

@@ -259,21 +259,32 @@ impl Played {
                 && (needs_no_rival || self.has_rival_come(round, jobs, kind, fleet))
     }
 
-    fn had_work(&self, round: &Round, jobs: &Jobs) -> bool {
+    /// Whether the item may have been sold out before the fault. The job would then have left out its write anyway.
+    pub fn may_have_been_sold_out(&self, round: &Round, jobs: &Jobs) -> bool {
+        self.ran_out.is_some() && !self.has_seen_work(round, jobs)
+    }
+
+    /// Returns the jobs that have done their work on the item during the round.
+    fn worked<'j>(&'j self, round: &Round, jobs: &'j Jobs) -> impl Iterator<Item = &'j Job> {
         let is_in_round =
             |job: &Job| job.work.is_some_and(|it| it.at >= self.began) && job.began <= self.ended;
-        let mut worked = jobs
-            .done(round.kind)
-            .filter(|it| is_in_round(it) && self.may_be_on_item(it))
-            .peekable();
+        jobs.done(round.kind).filter(move |it| is_in_round(it) && self.may_be_on_item(it))
+    }
+
+    fn has_seen_work(&self, round: &Round, jobs: &Jobs) -> bool {
+        self.worked(round, jobs).next().is_some()
+            || self.job.is_some_and(|it| jobs.all[it].work.is_some())
+    }
+
+    fn had_work(&self, round: &Round, jobs: &Jobs) -> bool {
         // A job that is broken off may be the only one with work to do.
         let is_broken_off =
             !round.is_delay() && self.job.is_none_or(|it| jobs.all[it].work.is_none());
-        let has_worked =
-            worked.peek().is_some() || self.job.is_some_and(|it| jobs.all[it].work.is_some());
         // The piece was not the last one if a further job has found work after the fault.
-        let was_last_piece = || worked.skip(1).all(|it| Some(it.began) <= self.healed);
-        (has_worked || is_broken_off) && (!round.is_last_piece || was_last_piece())
+        let was_last_piece =
+            || self.worked(round, jobs).skip(1).all(|it| Some(it.began) <= self.healed);
+        (self.has_seen_work(round, jobs) || is_broken_off)
+            && (!round.is_last_piece || was_last_piece())
     }
 
     fn has_rival_come(&self, round: &Round, jobs: &Jobs, kind: &JobKind, fleet: &Fleet) -> bool {

@@ -445,9 +445,10 @@ impl<'r> Player<'r> {
                 *rollback = rollback.take().or_else(|| run.findings.rollback.clone());
             }
             let setback = setbacks.iter().find(|it| round.is_outage() && it.is_in(played));
-            // Earlier rounds change which job gets the last piece of a shared stock, and whether a
-            // counter that begins anew repeats the job's token.
+            // Earlier rounds change which job gets the last piece of a shared stock, whether the job
+            // finds any, and whether a counter that begins anew repeats the job's token.
             let needs_fresh_data = round.is_for_shared_piece()
+                || played.may_have_been_sold_out(round, &log.rounds.jobs)
                 || time == Some(Duration::ZERO) && setback.is_some_and(Setback::is_lower);
             let counts = is_judged
                 && (place == 0 || !needs_fresh_data)
