@@ -148,6 +148,7 @@ fn options_that_would_do_nothing_are_refused() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_check_without_any_run_says_why_it_has_none() {
     let done = line("check redis-py --set work=1d --run no-fault");
     assert!(stderr(&done).contains("no run to show"), "{}", stderr(&done));

@@ -124,6 +124,7 @@ fn the_nearest_model_of_a_managed_service_has_its_default_policy() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_volatile_policy_evicts_only_a_lock_with_a_lease() {
     for on in ["redis", "cluster"] {
         for (lease, expected) in [("timeout=15", Level::LosesData), ("", Level::Holds)] {

@@ -82,6 +82,7 @@ fn a_fix_that_stops_selling_is_refused() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_fix_has_to_protect_a_reader_from_its_own_pause_and_from_that_of_the_writer() {
     let check = ["lock.lease=30s", "task=1", "shop.lease_check=before-write"];
     for (changes, who) in [(&["shop.orders=with-stock"][..], "buyer-3"), (&check, "buyer-1")] {
@@ -147,6 +148,7 @@ fn a_lease_of_hours_is_refused_at_its_first_long_run() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_conclusion_is_about_the_students_own_fix() {
     let conclusion = |change| paused(&[change])["task"]["conclusion"].as_str().unwrap().to_owned();
     let lesson = lessons::find("paused-holder").unwrap().conclusion;

@@ -160,6 +160,7 @@ fn luck_solves_no_task() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_late_write_stays_with_the_first_holder_of_another_lock() {
     assert_eq!(task("late-write", &["lock=zookeeper"])["is_solved"], false);
     let fenced = task("late-write", &["lock=zookeeper", "shop.fencing=reads-and-writes"]);
@@ -189,6 +190,7 @@ fn a_task_compares_the_lease_by_its_length_and_not_by_its_name() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_task_forgives_faults_that_the_lab_has_adapted_and_no_others() {
     let unchanged = |changes: &[&str]| is_unchanged(&task("clocks", changes));
     assert!(unchanged(&["lock.recipe=zookeeper"]));
