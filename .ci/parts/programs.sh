@@ -10,16 +10,26 @@ part-try-core() {
     run "$python" tests/real/four_systems.py "$fencepost" --core
 }
 
+sampled() {
+    local some=()
+    [ "$ALL" ] || some=(--sample "$FENCEPOST_SAMPLE")
+    real "$@" "${some[@]}"
+}
+
+part-try-examples() {
+    sampled try_examples.py --fencepost "$fencepost"
+    sampled four_systems.py "$fencepost"
+}
+
 part-try-programs() {
-    local replays=3 some=()
-    [ "$ALL" ] || replays=2 some=(--sample "$FENCEPOST_SAMPLE")
-    real try_examples.py --fencepost "$fencepost" "${some[@]}"
-    real four_systems.py "$fencepost" "${some[@]}"
+    local replays=3
+    [ "$ALL" ] || replays=2
     real replays.py --fencepost "$fencepost" --times "$replays"
     real random_programs "$fencepost" --reports
     real random_programs "$fencepost" correct
-    real random_programs "$fencepost" hard "${some[@]}"
 }
+
+part-try-hard() { sampled random_programs "$fencepost" hard; }
 
 part-try-systems() { real random_programs "$fencepost" wide; }
 
