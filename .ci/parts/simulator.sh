@@ -29,7 +29,9 @@ second_tier() {
     .ci/long "$@" "${skip[@]}"
 }
 
-part-long() { run second_tier --test claims --test={beside,browser,four_systems,own_code,replay} --lib --no-fail-fast --; }
+part-long() { run second_tier --test claims --test={beside,browser,four_systems,replay} --no-fail-fast --; }
+
+part-long-units() { run second_tier --test own_code --lib --no-fail-fast --; }
 
 part-long-program() { run second_tier --test program --test serve --bin fencepost --no-fail-fast --; }
 
