@@ -74,11 +74,14 @@ madsim_test() {
     run .ci/with-madsim cargo test --all-features -p fencepost -p fencepost-scenario -p fencepost-world -p bring-your-own-lock "$@"
 }
 
-# The tests of users' own async code, which needs madsim's clock: fencepost's, and those of the example.
+# The tests of users' own async code, which needs madsim's clock.
 part-madsim-tests() {
-    local tests=()
     madsim_test --lib --test own_code -- own:: own_locks:: foreign std_shows the_real_tokio a_lock_that_calls
     madsim_test --doc -- own foreign
+}
+
+part-own-lock() {
+    local tests=()
     for file in examples/bring-your-own-lock/tests/*.rs; do tests+=(--test "$(basename "$file" .rs)"); done
     madsim_test "${tests[@]}"
 }
