@@ -73,9 +73,8 @@ fn the_pause_before_the_write_comes_first_and_the_crashes_last() {
     );
 }
 
-/// The first job gets a crash.
-/// Returns the result of a probe of this length, and whether a rival has come.
-fn after_crash(later: &str, seconds: u64) -> (Probed, bool) {
+/// The first job gets a crash, and the probe ends after so many seconds.
+fn crash(later: &str, seconds: u64) -> (Played, Log, Rounds) {
     let (workload, mut log) = (Arc::new(workload()), log(&format!("1 takes 7, {later}")));
     let first = with(log.traffic.clone(), |it| it.exchanges.truncate(1));
     log.rounds.jobs.follow(&first, &workload, at(15));
@@ -94,16 +93,14 @@ fn after_crash(later: &str, seconds: u64) -> (Probed, bool) {
     log.rounds.played.push(played.clone());
     let round =
         Round::new(HOLDER_KILLED, EVERYDAY, Phase::Coming, 0, &workload.kinds[0].steps[0].id);
-    let has_met = played.has_met(&round, &log.rounds.jobs, &workload);
-    (
-        probed(
-            &settings(),
-            &log,
-            &Rounds { list: vec![round], workload, ..Rounds::default() },
-            &played,
-        ),
-        has_met,
-    )
+    (played, log, Rounds { list: vec![round], workload, ..Rounds::default() })
+}
+
+/// Returns the result of the probe, and whether a rival has come.
+fn after_crash(later: &str, seconds: u64) -> (Probed, bool) {
+    let (played, log, rounds) = crash(later, seconds);
+    let has_met = played.has_met(&rounds.list[0], &log.rounds.jobs, &rounds.workload);
+    (probed(&settings(), &log, &rounds, &played), has_met)
 }
 
 #[test]
@@ -127,6 +124,21 @@ fn a_round_counts_only_if_another_copy_has_come_for_its_item() {
         ["2 misses 7", "2 sells 8", "1 sells 7"].map(|it| after_crash(it, 9).1),
         [true, false, false]
     );
+}
+
+#[test]
+fn an_item_whose_work_may_have_run_out_is_not_sold_out_if_a_job_sells_it() {
+    for (later, ran_out, may_be_sold_out) in [
+        ("2 misses 7", Some(at(5)), true),
+        ("2 sells 8", Some(at(5)), true),
+        ("2 sells 7", Some(at(5)), false),
+        ("2 misses 7", None, false),
+    ] {
+        let (played, log, rounds) = crash(later, 9);
+        let played = Played { ran_out, ..played };
+        let result = played.may_have_been_sold_out(&rounds.list[0], &log.rounds.jobs);
+        assert_eq!(result, may_be_sold_out, "{later}, {ran_out:?}");
+    }
 }
 
 #[test]
