@@ -1,13 +1,10 @@
 # shellcheck shell=bash
 # The parts that run real programs, with `fencepost try` or against `fencepost serve`.
 
-fencepost=$PWD/target/long/fencepost
-
 part-try-core() {
     local python
-    optimised
     python=$(.ci/venv core redis kazoo pottery 'psycopg2-binary==2.9.*')/bin/python
-    run "$python" tests/real/four_systems.py "$fencepost" --core
+    run "$python" tests/real/four_systems.py "$PROGRAM" --core
 }
 
 sampled() {
@@ -17,73 +14,79 @@ sampled() {
 }
 
 part-try-examples() {
-    sampled try_examples.py --fencepost "$fencepost"
-    sampled four_systems.py "$fencepost"
+    sampled try_examples.py --fencepost "$PROGRAM"
+    sampled four_systems.py "$PROGRAM"
+}
+
+part-try-replays() {
+    local replays=3
+    [ "$ALL" ] || replays=2
+    real replays.py --fencepost "$PROGRAM" --times "$replays"
 }
 
 part-try-programs() {
-    local replays=3
-    [ "$ALL" ] || replays=2
-    real replays.py --fencepost "$fencepost" --times "$replays"
-    real random_programs "$fencepost" --reports
-    real random_programs "$fencepost" correct
+    real random_programs "$PROGRAM" --reports
+    real random_programs "$PROGRAM" correct
 }
 
-part-try-hard() { sampled random_programs "$fencepost" hard; }
+part-try-hard() { sampled random_programs "$PROGRAM" hard; }
 
-part-try-systems() { real random_programs "$fencepost" wide; }
+part-try-systems() { real random_programs "$PROGRAM" wide; }
 
 part-try-databases() {
     local always=(example pool mariadb outside own-servers batch logins-postgres leftovers rolled-back secret-columns)
     # Most of these take less than a minute.
     local others=(logins-mysql etcd consul mysql replays-etcd environment one-date worker-advisory mariadb-patient host-lost statement-fails
         statement-unsynced statement-last-piece replays-postgres oscar logins-mariadb logins-careless orm configuration)
-    local suites=(cures compiled-cures pairs) seeds=10 databases=() status=0
+    local databases=()
     if [ -z "$ALL" ]; then
         mapfile -t databases < <(printf '%s\n' "${others[@]}" | sample 3)
-        mapfile -t suites < <(printf '%s\n' "${suites[@]}" | sample 1)
-        seeds=1 databases+=("${always[@]}")
+        databases+=("${always[@]}")
     fi
-    # This also installs the libraries, which the two commands below would do at the same time.
-    run .ci/with-programs python tests/real/orm_versions.py
-    real cures "$fencepost" 'last item'
-    real flash_sales.py "$fencepost"
+    real databases --fencepost "$PROGRAM" "${databases[@]}"
+}
+
+part-try-fixes() {
+    local suites=(cures compiled-cures pairs) seeds=10
+    if [ -z "$ALL" ]; then
+        mapfile -t suites < <(printf '%s\n' "${suites[@]}" | sample 1)
+        seeds=1
+    fi
+    real orm_versions.py
+    real cures "$PROGRAM" 'last item'
+    real flash_sales.py "$PROGRAM"
     for suite in "${suites[@]}"; do
         case $suite in
-            cures) real cures "$fencepost" ;;
-            compiled-cures) real compiled_cures "$fencepost" ${ALL:+--run} ;;
-            pairs) real pairs.py --seeds "$seeds" ;;
+            cures) real cures "$PROGRAM" ;;
+            compiled-cures) real compiled_cures "$PROGRAM" ${ALL:+--run} ;;
+            pairs) real pairs.py --fencepost "$PROGRAM" --seeds "$seeds" ;;
         esac
-    done &
-    real databases "${databases[@]}" || status=$?
-    wait $!
-    return "$status"
+    done
 }
 
 part-known-results() {
     real record --check
     real known_results --check
-    real known_results --sample "$FENCEPOST_SAMPLE"
+    real known_results --fencepost "$PROGRAM" --sample "$FENCEPOST_SAMPLE"
 }
 
 # All known results take about 8 hours of CPU time.
 for share in {1..8}; do
-    eval "part-known-results-$share() { real known_results --part $share/8; }"
+    eval "part-known-results-$share() { real known_results --fencepost \"\$PROGRAM\" --part $share/8; }"
 done
 
 part-random-programs() {
-    real random_programs "$fencepost" march 200 --fixes
-    real random_programs "$fencepost" march 140 --kinds outages services --hunts
-    real random_programs "$fencepost" march 44 --kinds stocks
+    real random_programs "$PROGRAM" march 200 --fixes
+    real random_programs "$PROGRAM" march 140 --kinds outages services --hunts
+    real random_programs "$PROGRAM" march 44 --kinds stocks
 }
 
-part-cures() { real compiled_cures "$fencepost" --try; }
+part-cures() { real compiled_cures "$PROGRAM" --try; }
 
 # Tests `fencepost-test` from a package outside of the workspace.
 part-unchanged-code() (
-    optimised
     PATH=$PATH:$(.ci/toolchain nextest cargo-nextest)/bin
-    export FENCEPOST=$fencepost CARGO_TARGET_DIR=$PWD/target/tokio-shop INSTA_UPDATE=no
+    export FENCEPOST=$PROGRAM CARGO_TARGET_DIR=$PWD/target/tokio-shop INSTA_UPDATE=no
     cd examples/tokio-shop || exit
     run cargo fmt --check
     run cargo clippy --locked --all-targets -- -D warnings
@@ -98,10 +101,9 @@ part-unchanged-code() (
 # Runs real client libraries against `fencepost serve` and real servers, and compares them with their models.
 part-clients() {
     local python
-    optimised
     python=(run .ci/with-programs "$(.ci/venv clients --requirement tests/real/requirements.txt)/bin/python")
-    "${python[@]}" tests/real/clients.py --fencepost "$fencepost" --beside-real
-    "${python[@]}" tests/real/anomalies.py --fencepost "$fencepost"
+    "${python[@]}" tests/real/clients.py --fencepost "$PROGRAM" --beside-real
+    "${python[@]}" tests/real/anomalies.py --fencepost "$PROGRAM"
     for library in node-redlock redis-py; do "${python[@]}" tests/real/libraries.py "$library"; done
     "${python[@]}" tests/real/commands
     for experiment in proxy cut stale; do "${python[@]}" tests/real/curator_orphan.py "$experiment"; done
@@ -110,7 +112,6 @@ part-clients() {
 # Runs Redis's own tests and kazoo's against `fencepost serve`.
 part-suites() {
     local python apt folder=$PWD/target/suites
-    optimised
     mkdir -p "$folder/lists/partial"
     # kazoo's tests import these.
     python=$(.ci/venv suites kazoo pytest pytest-timeout objgraph pyopenssl pyjks)/bin/python
@@ -127,6 +128,6 @@ part-suites() {
         (cd "$folder" && "${apt[@]}" source --download-only redis && tar -xzf redis_7.0.15.orig.tar.gz)
     fi
     for source in redis-7.0.15 kazoo-2.11.0; do
-        run "$python" tests/real/suites.py "${source%-*}" --checkout "$folder/$source" --fencepost "$fencepost"
+        run "$python" tests/real/suites.py "${source%-*}" --checkout "$folder/$source" --fencepost "$PROGRAM"
     done
 }

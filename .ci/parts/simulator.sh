@@ -11,33 +11,71 @@ part-own-servers() {
     run cargo test --test program -- --ignored the_users_rows_stay_unless a_program_reaches_a_real_redis
 }
 
-# Sets `skip` to a `--skip` for each test of .ci/slow-tests that this run leaves out.
-choose_slow_tests() {
-    local slow functions drawn
-    slow=$(grep '^[a-z]' .ci/slow-tests)
-    functions=$(git grep --untracked -h -o 'fn [a-z0-9_]*' -- '*.rs')
-    for name in $slow; do
-        grep -qxF "fn ${name##*::}" <<< "$functions" || { echo ".ci/slow-tests names $name, and there is no such test" >&2 && false; }
-    done
+# Runs a command of tests whose last words go to the test program. Only `--all` keeps the slow ones.
+without_slow() {
+    local skip=()
+    [ "$ALL" ] || mapfile -t skip < <(sed -n 's/^[a-z]/--skip=&/p' .ci/slow-tests)
+    "$@" "${skip[@]}"
+}
+
+# `.ci/long --lib` would build the tests of all crates. The command's crate keeps the features of the dependencies the same.
+units_of() {
+    local crate packages=()
+    for crate in $1; do packages+=(-p "fencepost-$crate"); done
+    cargo test --profile long -p fencepost "${packages[@]}" --lib --no-fail-fast "${@:2}"
+}
+
+part-long() { run without_slow .ci/long --test claims --test={beside,browser,four_systems,replay} --no-fail-fast --; }
+
+part-long-check() { run without_slow units_of check --; }
+
+part-long-units() { run without_slow units_of 'explore lab lessons report scenario serve timeline try-runner' --; }
+
+# The modules of sim/tests/program that run `fencepost try`, apart from `try_defaults`.
+modules_of_try=(gates:: try_{application,files,outside,own_doing,plans,program,search,sqlite}:: virtual_time::)
+
+part-long-program() {
+    run without_slow .ci/long --test program --test={own_code,serve} --bin fencepost --no-fail-fast -- \
+        --skip=try_defaults:: "${modules_of_try[@]/#/--skip=}"
+}
+
+# To optimise the command would take longer than these tests lose without it.
+second_tier_of_try() {
+    local tests=(cargo test --test program -- --ignored)
+    [ -z "$ALL" ] || tests=(.ci/long --test program --)
+    run without_slow "${tests[@]}" "$@"
+}
+
+part-long-try() { second_tier_of_try "${modules_of_try[@]}"; }
+
+part-long-try-defaults() { second_tier_of_try try_defaults::; }
+
+# Builds only the test programs that have the drawn tests.
+part-slow-tests() {
+    local name file drawn
+    while read -r name; do
+        file_of "$name" > /dev/null
+    done < <(grep '^[a-z]' .ci/slow-tests)
+    # The other parts then run all of them.
+    [ -z "$ALL" ] || return 0
     drawn=$(sed -n '/^# Only/q; /^[a-z]/p' .ci/slow-tests | sample 2)
-    skip=()
-    [ "$ALL" ] || mapfile -t skip < <(grep -vxF "$drawn" <<< "$slow" | sed 's/^/--skip=/')
+    for name in $drawn; do
+        file=$(file_of "$name")
+        case $file in
+            tests/*) run .ci/long --test claims -- "$name" ;;
+            sim/tests/*) run .ci/long --test program -- "$name" ;;
+            *) run units_of "$(cut -d / -f 2 <<< "$file")" -- "$name" ;;
+        esac
+    done
 }
 
-second_tier() {
-    choose_slow_tests
-    .ci/long "$@" "${skip[@]}"
+file_of() {
+    git grep --untracked -l "fn ${1##*::}(" -- '*.rs' | sed -n 1p || { echo ".ci/slow-tests names $1, and there is no such test" >&2 && false; }
 }
-
-part-long() { run second_tier --test claims --test={beside,browser,four_systems,replay} --no-fail-fast --; }
-
-part-long-units() { run second_tier --test own_code --lib --no-fail-fast --; }
-
-part-long-program() { run second_tier --test program --test serve --bin fencepost --no-fail-fast --; }
 
 part-browser() {
     run npm install --silent --no-save --prefix target/mermaid mermaid@11
-    run second_tier --test browser -- --ignored --skip site::
+    run without_slow .ci/long --test browser -- --ignored --skip site::
 }
 
 # The tests that `cargo test` ignores and no optimised build runs. `.ci/long` tests the crates that set `cfg(long_tests)`.
@@ -80,42 +118,29 @@ part-madsim-tests() {
     madsim_test --doc -- own foreign
 }
 
-part-own-lock() {
-    local tests=()
-    for file in examples/bring-your-own-lock/tests/*.rs; do tests+=(--test "$(basename "$file" .rs)"); done
-    madsim_test "${tests[@]}"
-}
+part-own-lock() { run .ci/with-madsim cargo test -p bring-your-own-lock --tests; }
 
 part-own-sale() { run cargo test -p flash-sale; }
 
 part-rust-guide() { run .ci/rust-guide; }
 
 part-digests() {
-    optimised
-    madsim_test --test own_code --no-run
-    run python3 tests/digests.py target/long/fencepost target/madsim/debug/fencepost
+    run .ci/with-madsim cargo build -p fencepost
+    run python3 tests/digests.py "$PROGRAM" target/madsim/debug/fencepost
 }
 
-part-manual() {
-    optimised
-    run .ci/manual links names quotes figures readme size
-}
+manual() { run .ci/manual --fencepost "$PROGRAM" "$@"; }
 
-part-commands() {
-    optimised
-    run .ci/manual commands
-}
+part-manual() { manual links names quotes figures readme size; }
 
-part-tables() {
-    optimised
-    run .ci/manual fixes report table defences shops tokens "${ALL:---sample=$FENCEPOST_SAMPLE}"
-}
+part-commands() { manual commands; }
+
+part-tables() { manual fixes report table defences shops tokens "${ALL:---sample=$FENCEPOST_SAMPLE}"; }
 
 part-second-opinion() {
     local questions=(2 --on redis --effort 0.3)
     [ -z "$ALL" ] || questions=(20)
-    optimised
-    run python3 tests/second-opinion/main.py target/long/fencepost "$(cksum <<< "$FENCEPOST_SAMPLE" | cut -d ' ' -f 1)" "${questions[@]}" --jobs 2
+    run python3 tests/second-opinion/main.py "$PROGRAM" "$(cksum <<< "$FENCEPOST_SAMPLE" | cut -d ' ' -f 1)" "${questions[@]}" --jobs 2
 }
 
 part-mutants() { run python3 tests/mutants --sample "$FENCEPOST_SAMPLE"; }

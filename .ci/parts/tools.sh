@@ -18,14 +18,5 @@ tools() {
     fi
 }
 
-# Builds target/long/fencepost. `cargo build` would choose other features than the second tier has, so this builds a small test.
-optimised() {
-    [ "${is_optimised:-}" ] || run .ci/long --test serve --no-run
-    is_optimised=yes
-}
-
-# Runs a script of tests/real with the optimised program, and with the libraries and servers of the real programs.
-real() {
-    optimised
-    run .ci/with-programs python "tests/real/$1" "${@:2}"
-}
+# Runs a script of tests/real with the libraries and servers of the real programs.
+real() { run .ci/with-programs python "tests/real/$1" "${@:2}"; }
