@@ -13,10 +13,9 @@ sampled() {
     real "$@" "${some[@]}"
 }
 
-part-try-examples() {
-    sampled try_examples.py --fencepost "$PROGRAM"
-    sampled four_systems.py "$PROGRAM"
-}
+part-try-examples() { sampled try_examples.py --fencepost "$PROGRAM"; }
+
+part-try-faults() { sampled four_systems.py "$PROGRAM"; }
 
 part-try-replays() {
     local replays=3

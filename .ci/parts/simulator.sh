@@ -124,10 +124,14 @@ part-own-sale() { run cargo test -p flash-sale; }
 
 part-rust-guide() { run .ci/rust-guide; }
 
-part-digests() {
+compare_digests() {
     run .ci/with-madsim cargo build -p fencepost
-    run python3 tests/digests.py "$PROGRAM" target/madsim/debug/fencepost
+    run python3 tests/digests.py "$PROGRAM" target/madsim/debug/fencepost "$@"
 }
+
+part-digests() { compare_digests; }
+
+part-hunt-digests() { compare_digests --hunts; }
 
 manual() { run .ci/manual --fencepost "$PROGRAM" "$@"; }
 
