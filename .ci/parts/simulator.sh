@@ -118,7 +118,11 @@ part-madsim-tests() {
     madsim_test --doc -- own foreign
 }
 
-part-own-lock() { run .ci/with-madsim cargo test -p bring-your-own-lock --tests; }
+part-own-lock() {
+    local tests=()
+    for file in examples/bring-your-own-lock/tests/*.rs; do tests+=(--test "$(basename "$file" .rs)"); done
+    madsim_test "${tests[@]}"
+}
 
 part-own-sale() { run cargo test -p flash-sale; }
 
