@@ -18,7 +18,10 @@ part-lints() {
         run .ci/clean cargo check --manifest-path fuzz/Cargo.toml --target-dir target/fuzz
 }
 
-part-scripts() { run lint_scripts; }
+part-scripts() {
+    run lint_scripts
+    run refuse_unknown_slow_tests
+}
 
 # Lints every script, and checks the types of those in Python that are not tests.
 lint_scripts() {

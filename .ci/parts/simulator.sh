@@ -18,31 +18,24 @@ without_slow() {
     "$@" "${skip[@]}"
 }
 
-# `.ci/long --lib` would build the tests of all crates. The command's crate keeps the features of the dependencies the same.
-units_of() {
-    local crate packages=()
-    for crate in $1; do packages+=(-p "fencepost-$crate"); done
-    cargo test --profile long -p fencepost "${packages[@]}" --lib --no-fail-fast "${@:2}"
-}
+part-long() { run without_slow .ci/long --test claims --test={beside,browser,four_systems,replay} --; }
 
-part-long() { run without_slow .ci/long --test claims --test={beside,browser,four_systems,replay} --no-fail-fast --; }
+part-long-check() { run without_slow .ci/long --lib check --; }
 
-part-long-check() { run without_slow units_of check --; }
-
-part-long-units() { run without_slow units_of 'explore lab lessons report scenario serve timeline try-runner' --; }
+part-long-units() { run without_slow .ci/long --lib-except check --; }
 
 # The modules of sim/tests/program that run `fencepost try`, apart from `try_defaults`.
 modules_of_try=(gates:: try_{application,files,outside,own_doing,plans,program,search,sqlite}:: virtual_time::)
 
 part-long-program() {
-    run without_slow .ci/long --test program --test={own_code,serve} --bin fencepost --no-fail-fast -- \
+    run without_slow .ci/long --test program --test={own_code,serve} --bin fencepost -- \
         --skip=try_defaults:: "${modules_of_try[@]/#/--skip=}"
 }
 
-# To optimise the command would take longer than these tests lose without it.
+# In a turn of their own, these tests lose less time without optimisation than its build would take.
 second_tier_of_try() {
     local tests=(cargo test --test program -- --ignored)
-    [ -z "$ALL" ] || tests=(.ci/long --test program --)
+    [[ $PROGRAM != */target/long/* ]] || tests=(.ci/long --test program --)
     run without_slow "${tests[@]}" "$@"
 }
 
@@ -53,10 +46,7 @@ part-long-try-defaults() { second_tier_of_try try_defaults::; }
 # Builds only the test programs that have the drawn tests.
 part-slow-tests() {
     local name file drawn
-    while read -r name; do
-        file_of "$name" > /dev/null
-    done < <(grep '^[a-z]' .ci/slow-tests)
-    # The other parts then run all of them.
+    # With `--all`, the other parts run all of them.
     [ -z "$ALL" ] || return 0
     drawn=$(sed -n '/^# Only/q; /^[a-z]/p' .ci/slow-tests | sample 2)
     for name in $drawn; do
@@ -64,13 +54,20 @@ part-slow-tests() {
         case $file in
             tests/*) run .ci/long --test claims -- "$name" ;;
             sim/tests/*) run .ci/long --test program -- "$name" ;;
-            *) run units_of "$(cut -d / -f 2 <<< "$file")" -- "$name" ;;
+            *) run .ci/long --lib "$(cut -d / -f 2 <<< "$file")" -- "$name" ;;
         esac
     done
 }
 
 file_of() {
     git grep --untracked -l "fn ${1##*::}(" -- '*.rs' | sed -n 1p || { echo ".ci/slow-tests names $1, and there is no such test" >&2 && false; }
+}
+
+# Cargo skips an unknown name in silence, so a renamed test would join its part and outgrow the turn.
+refuse_unknown_slow_tests() {
+    while read -r name; do
+        file_of "$name" > /dev/null
+    done < <(grep '^[a-z]' .ci/slow-tests)
 }
 
 part-browser() {
