@@ -320,6 +320,9 @@ fn a_megabyte_of_anything_is_read_in_no_time() {
         megabyte("[[a]]\n"),
         megabyte("a=1\n"),
         megabyte("= \n"),
+        megabyte("hz 1\n"),
+        megabyte("save 1 1\n"),
+        megabyte("server.1=a\n"),
         megabyte("\u{fffd}"),
         format!("a = [{}", megabyte("1,")),
         format!("a = \"{}\"", megabyte("x")),
@@ -334,6 +337,16 @@ fn a_megabyte_of_anything_is_read_in_no_time() {
         let shown = error(&text);
         assert!(shown.len() < 40_000, "{} bytes for {}", shown.len(), &text[..200.min(text.len())]);
     }
+}
+
+#[test]
+fn a_text_with_more_settings_than_a_server_has_is_not_read_as_its_configuration() {
+    let gets_advice = |lines: usize| {
+        error(&"# How often Redis looks for expired keys.\n\nhz 20\n".repeat(lines))
+            .contains("--set backend.hz=20")
+    };
+    assert!(gets_advice(2_000));
+    assert!(!gets_advice(2_001));
 }
 
 #[test]

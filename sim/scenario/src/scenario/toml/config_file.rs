@@ -10,10 +10,15 @@ use crate::scenario::{Backend, Scenario};
 
 type Pair = (String, String);
 
+/// Redis's own `redis.conf` has fewer than 100 settings. The advice compares each setting with the others,
+/// which takes minutes for a megabyte of them. So a longer text gets the error of a scenario.
+const MAX_SETTINGS: usize = 2_000;
+
 /// Returns the problem of a text in which most lines are settings of one product.
 pub(super) fn problem(text: &str) -> Option<Problem> {
     let is_scenario = |line: &str| line.starts_with('[') || line.contains("recipe");
-    if text.lines().map(str::trim).any(|it| !it.starts_with('#') && is_scenario(it)) {
+    let mut lines = text.lines().map(str::trim).filter(|it| !it.is_empty() && !it.starts_with('#'));
+    if lines.clone().count() > MAX_SETTINGS || lines.any(is_scenario) {
         return None;
     }
     Backend::list().iter().filter_map(Backend::config).find_map(|config| {
