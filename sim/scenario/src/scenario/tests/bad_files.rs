@@ -350,6 +350,24 @@ fn a_text_with_more_settings_than_a_server_has_is_not_read_as_its_configuration(
 }
 
 #[test]
+fn the_shortest_configuration_of_a_server_gets_its_options() {
+    for (text, option) in [
+        ("sentinel monitor shop 127.0.0.1 6379 2\n", "quorum=2"),
+        ("port 26379\nsentinel monitor shop 127.0.0.1 6379 2\n", "quorum=2"),
+        ("APPENDONLY yes\n", "appendonly=yes"),
+        ("tickTime=3000\n", "tickTime=3000"),
+        ("server.1=a:2888:3888\nserver.2=b:2888:3888\nserver.3=c:2888:3888\n", "servers=3"),
+    ] {
+        let shown = error(text);
+        assert!(shown.contains(&format!("--set backend.{option}")), "{shown}");
+    }
+    for text in ["", "# Nothing yet\n", "!!!\n", "title = 'Ours'\nservers = 3\n"] {
+        let shown = error(text);
+        assert!(!shown.contains("configuration of a server"), "{shown}");
+    }
+}
+
+#[test]
 fn what_moves_the_cursor_is_not_printed() {
     let text = GOOD.replace("Two", "\u{1b}[2J\r\u{9b}") + "\u{7f}";
     let shown = error(&text);

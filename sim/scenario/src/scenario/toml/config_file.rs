@@ -17,19 +17,22 @@ const MAX_SETTINGS: usize = 2_000;
 /// Returns the problem of a text in which most lines are settings of one product.
 pub(super) fn problem(text: &str) -> Option<Problem> {
     let is_scenario = |line: &str| line.starts_with('[') || line.contains("recipe");
-    let mut lines = text.lines().map(str::trim).filter(|it| !it.is_empty() && !it.starts_with('#'));
-    if lines.clone().count() > MAX_SETTINGS || lines.any(is_scenario) {
+    let is_setting = |line: &&str| !line.is_empty() && !line.starts_with(['#', '!']);
+    let lines = Vec::from_iter(text.lines().map(str::trim).filter(is_setting));
+    if lines.len() > MAX_SETTINGS || lines.iter().copied().any(is_scenario) {
         return None;
     }
     Backend::list().iter().filter_map(Backend::config).find_map(|config| {
-        let all = (config.read)(text);
-        let known = all.iter().filter(|it| config.knows(&it.0) && text.contains(&it.0)).count();
-        (2 * known > all.len()).then(|| Problem {
+        // Line by line, because the reader joins some lines, and adds what a file leaves out.
+        let is_known =
+            |line: &str| (config.read)(line).first().is_some_and(|it| config.knows(&it.0));
+        let known = lines.iter().filter(|it| is_known(it)).count();
+        (2 * known > lines.len()).then(|| Problem {
             span: 0..0,
             key: String::new(),
             message: "this is the configuration of a server, and not a scenario".to_owned(),
             label: "expected a scenario".to_owned(),
-            help: Some(advice(config, all)),
+            help: Some(advice(config, (config.read)(text))),
         })
     })
 }
