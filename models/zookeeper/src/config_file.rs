@@ -1,8 +1,12 @@
 //! The names of `zoo.cfg`. Source: `QuorumPeerConfig.java`, `parseProperties`; the Administrator's Guide.
 
-use fencepost_product::{Config, ConfigKey as Key};
+use fencepost_product::{Config, ConfigFile, ConfigKey as Key};
 
-pub const CONFIG: Config = Config { keys: KEYS, has_key, read };
+pub const CONFIG: Config = Config { keys: KEYS, has_key, name_of, read };
+
+/// The tick of a file without `tickTime`. A scenario has the 2 s of `zoo_sample.cfg` instead. Source:
+/// `ZooKeeperServer.java`, `DEFAULT_TICK_TIME`.
+const DEFAULT_TICK_MS: &str = "3000";
 
 const KEYS: &[Key] = &[
     Key::in_milliseconds("tickTime", "tick"),
@@ -27,12 +31,20 @@ fn has_key(name: &str) -> bool {
     OTHERS.split(' ').any(|it| it.eq_ignore_ascii_case(first))
 }
 
-fn read(text: &str) -> Vec<(String, String)> {
-    let lines = text.lines().map(str::trim).filter(|it| !it.starts_with(['#', '!']));
-    let pairs = lines.filter(|it| !it.is_empty()).map(|line| {
-        let (name, value) = line.split_once(['=', ':', ' ']).unwrap_or((line, ""));
-        (name.to_owned(), value.trim_start_matches(['=', ':', ' ']).to_owned())
-    });
+/// Splits a line of a Java properties file.
+fn split(line: &str) -> (String, String) {
+    const SEPARATORS: [char; 4] = ['=', ':', ' ', '\t'];
+    let (name, value) = line.split_once(SEPARATORS).unwrap_or((line, ""));
+    (name.to_owned(), value.trim_start_matches(SEPARATORS).to_owned())
+}
+
+fn name_of(line: &str) -> String {
+    split(line).0
+}
+
+fn read(lines: &[&str]) -> ConfigFile {
+    let default_tick = ("tickTime".to_owned(), DEFAULT_TICK_MS.to_owned());
+    let pairs = [default_tick].into_iter().chain(lines.iter().map(|line| split(line)));
     // An observer does not vote, so it stays among the keys without a model.
     let (voters, mut all): (Vec<_>, Vec<_>) =
         pairs.partition(|it| it.0.starts_with("server.") && !it.1.contains(":observer"));
@@ -42,5 +54,5 @@ fn read(text: &str) -> Vec<(String, String)> {
     if !voters.is_empty() || all.iter().all(|it| it.0 != "dynamicConfigFile") {
         all.push(("servers".to_owned(), voters.len().max(1).to_string()));
     }
-    all
+    ConfigFile { settings: all, masters: Vec::new() }
 }

@@ -6,8 +6,8 @@ use fencepost_lessons::lessons::waste::Waste;
 use fencepost_report::html::drawing::{SectionData, short_headline};
 use fencepost_report::html::{self, Beside, Shown};
 use fencepost_scenario::scenario::{Outcome, Scenario};
+use fencepost_scenario::shell;
 use fencepost_timeline::evidence::level_of;
-use fencepost_timeline::words::in_shell;
 use fencepost_world::judge::Level;
 use serde::{Deserialize, Serialize};
 
@@ -224,6 +224,6 @@ fn outcome(scenario: &Scenario) -> Result<Outcome, String> {
 fn command(edited: &Edited) -> String {
     // A shell takes a name that begins with `-` for an option.
     let here = if edited.file.starts_with('-') { "./" } else { "" };
-    let file = in_shell(&format!("{here}{}", edited.file));
+    let file = shell::quote(&format!("{here}{}", edited.file));
     format!("fencepost run {file} --seed {}", edited.scenario.seed)
 }

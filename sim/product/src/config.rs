@@ -6,8 +6,29 @@ pub struct Config {
     pub keys: &'static [ConfigKey],
     /// Whether the real servers have a key of this name, which is in small letters.
     pub has_key: fn(&str) -> bool,
-    /// Splits the lines of a file into names and values. A name that may come several times is joined into one.
-    pub read: fn(&str) -> Vec<(String, String)>,
+    /// Returns the name of the setting on one line.
+    pub name_of: fn(&str) -> String,
+    /// Reads the lines of a file, without its comments and empty lines.
+    pub read: fn(&[&str]) -> ConfigFile,
+}
+
+/// The contents of a configuration file, with the server's defaults where they differ from those of a scenario.
+#[derive(Default)]
+pub struct ConfigFile {
+    /// Names and values, in the order of the file.
+    pub settings: Vec<(String, String)>,
+    /// The masters of a `sentinel.conf`.
+    pub masters: Vec<MonitoredMaster>,
+}
+
+/// The lines of a `sentinel.conf` about one master.
+#[derive(Default)]
+pub struct MonitoredMaster {
+    pub name: String,
+    pub settings: Vec<(String, String)>,
+    /// The numbers of its Sentinels and replicas. A file has them only after Sentinel has rewritten it.
+    pub sentinels: Option<usize>,
+    pub replicas: Option<usize>,
 }
 
 #[derive(Clone, Copy)]

@@ -25,7 +25,7 @@ mod warning;
 pub use self::behaviour::Behaviour;
 pub use self::case::{Act, Group, Length, Need, Row, Sizes, Target, Then};
 pub use self::client::{Buyers, Client, ConnectStock, second};
-pub use self::config::{Config, ConfigKey};
+pub use self::config::{Config, ConfigFile, ConfigKey, MonitoredMaster};
 pub use self::method::{Method, Topology};
 pub use self::system::{
     Count, Operator, Servers, Setup, System, next_nodes, numbered, release_named,

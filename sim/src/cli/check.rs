@@ -11,8 +11,8 @@ use std::time::Duration;
 use clap::ValueEnum;
 use fencepost_core::lean::Order as _;
 use fencepost_faults::toml::same_name;
+use fencepost_scenario::shell;
 use fencepost_timeline::paint::printable;
-use fencepost_timeline::words::in_shell;
 use miette::{Report, miette};
 
 use self::about::{about, list};
@@ -155,7 +155,7 @@ impl Arguments {
     /// The command that gives the same answer.
     fn command(&self, question: &Question) -> String {
         let limits: String = self.assume.join(",").split_whitespace().collect();
-        let assume = (!limits.is_empty()).then(|| format!(" --assume {}", in_shell(&limits)));
+        let assume = (!limits.is_empty()).then(|| format!(" --assume {}", shell::quote(&limits)));
         let seeds =
             self.seeds.as_ref().map(|seeds| format!(" --seeds {}..{}", seeds.start, seeds.end));
         format!(

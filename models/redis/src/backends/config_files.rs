@@ -1,10 +1,13 @@
 //! The names of `redis.conf` and `sentinel.conf`. Source: `config.c`; `sentinel.c`, `sentinelHandleConfiguration`.
 
-use fencepost_product::{Config, ConfigKey as Key};
+use std::collections::{BTreeMap, BTreeSet};
 
+use fencepost_product::{Config, ConfigFile, ConfigKey as Key, MonitoredMaster};
+
+use super::sentinel::RedisSentinel;
 use crate::model::is_real_parameter;
 
-pub const CONFIG: Config = Config { keys: KEYS, has_key, read };
+pub const CONFIG: Config = Config { keys: KEYS, has_key, name_of, read };
 
 const KEYS: &[Key] = &[
     Key::new("save", "save"),
@@ -57,26 +60,81 @@ fn has_key(name: &str) -> bool {
     OTHERS.split(' ').any(|it| it == name) || is_real_parameter(name)
 }
 
-fn read(text: &str) -> Vec<(String, String)> {
-    let mut all: Vec<(String, String)> = Vec::new();
-    for line in text.lines().map(str::trim).filter(|it| !it.starts_with('#')) {
-        let words = Vec::from_iter(line.split_whitespace().map(|it| it.trim_matches(['"', '\''])));
-        let (name, value) = match words[..] {
-            // The value comes after the name of the master.
-            [first, name, .., last] if first.eq_ignore_ascii_case("sentinel") => {
-                let is_monitor = name.eq_ignore_ascii_case("monitor");
-                (if is_monitor { "quorum" } else { name }, last.to_owned())
+/// One line, such as `hz 10` or `sentinel monitor shop 127.0.0.1 6379 2`.
+struct Line<'t> {
+    name: String,
+    master: Option<&'t str>,
+    values: Vec<&'t str>,
+}
+
+impl<'t> Line<'t> {
+    fn parse(line: &'t str) -> Self {
+        let words: Vec<&str> =
+            line.split_whitespace().map(|word| word.trim_matches(['"', '\''])).collect();
+        let is_sentinel = words.first().is_some_and(|word| word.eq_ignore_ascii_case("sentinel"));
+        let (name, master, values) = match &words[..] {
+            [_, name, master, values @ ..] if is_sentinel && !values.is_empty() => {
+                (*name, Some(*master), values)
             }
-            [name, ref value @ ..] => (name, value.join(" ")),
-            [] => continue,
+            [_, name, values @ ..] if is_sentinel => (*name, None, values),
+            [name, values @ ..] => (*name, None, values),
+            [] => ("", None, &[][..]),
         };
         let name = name.to_ascii_lowercase();
-        match all.iter_mut().find(|it| it.0 == "save" && name == "save") {
-            // Each line adds save points, and an empty one removes all.
-            Some(save) if !value.is_empty() => save.1 = format!("{} {value}", save.1).trim().into(),
-            Some(save) => save.1 = value,
-            None => all.push((name, value)),
+        match (master, values) {
+            (Some(_), [.., quorum]) if name == "monitor" => {
+                Self { name: "quorum".to_owned(), master, values: vec![quorum] }
+            }
+            _ => Self { name, master, values: values.to_vec() },
         }
     }
-    all
+}
+
+fn name_of(line: &str) -> String {
+    Line::parse(line).name
+}
+
+fn read(lines: &[&str]) -> ConfigFile {
+    let mut file = ConfigFile::default();
+    let mut save_points: Option<Vec<&str>> = None;
+    let mut masters: BTreeMap<&str, Vec<Line<'_>>> = BTreeMap::new();
+    for line in lines.iter().map(|line| Line::parse(line)) {
+        match line.master {
+            Some(master) => masters.entry(master).or_default().push(line),
+            // Each line adds save points, and an empty one removes all.
+            None if line.name == "save" && line.values.concat().is_empty() => {
+                save_points = Some(Vec::new());
+            }
+            None if line.name == "save" => save_points.get_or_insert_default().extend(line.values),
+            None => file.settings.push((line.name, line.values.join(" "))),
+        }
+    }
+    file.settings.extend(save_points.map(|points| ("save".to_owned(), points.join(" "))));
+    file.masters = masters.into_iter().map(|(name, lines)| monitored(name, lines)).collect();
+    file
+}
+
+fn monitored(name: &str, lines: Vec<Line<'_>>) -> MonitoredMaster {
+    // Scenarios shorten these two timeouts, so the options have to restore Sentinel's defaults.
+    let RedisSentinel { down_after, failover_timeout, .. } = RedisSentinel::default();
+    let mut settings = vec![
+        ("down-after-milliseconds".to_owned(), down_after.as_millis().to_string()),
+        ("failover-timeout".to_owned(), failover_timeout.as_millis().to_string()),
+    ];
+    let (mut peers, mut replicas) = (BTreeSet::new(), BTreeSet::new());
+    for line in lines {
+        let address: Vec<&str> = line.values.iter().copied().take(2).collect();
+        match line.name.as_str() {
+            "known-sentinel" => drop(peers.insert(address)),
+            "known-replica" | "known-slave" => drop(replicas.insert(address)),
+            _ => settings.push((line.name, line.values.join(" "))),
+        }
+    }
+    MonitoredMaster {
+        name: name.to_owned(),
+        settings,
+        // A Sentinel does not list itself.
+        sentinels: (!peers.is_empty()).then(|| peers.len() + 1),
+        replicas: (!replicas.is_empty()).then_some(replicas.len()),
+    }
 }

@@ -30,12 +30,13 @@ pub fn render(error: &dyn Diagnostic, color: bool, width: usize) -> String {
 }
 
 fn group<'a>(error: &dyn Diagnostic, source: Option<&dyn SourceCode>, width: usize) -> Group<'a> {
-    let wrapped = |text: String| {
-        textwrap::fill(
-            &text,
-            textwrap::Options::new(width.saturating_sub(INDENT).max(20)).break_words(false),
-        )
+    let options = textwrap::Options::new(width.saturating_sub(INDENT).max(20)).break_words(false);
+    // An indented line is code, which a user has to be able to paste.
+    let wrapped_line = |line: &str| match line.starts_with(' ') {
+        true => line.to_owned(),
+        false => textwrap::fill(line, &options),
     };
+    let wrapped = |text: String| text.lines().map(wrapped_line).collect::<Vec<_>>().join("\n");
     let snippets = error.labels().into_iter().flatten();
     let snippets = snippets.filter_map(|label| snippet(&label, source?)).map(Element::from);
     let causes = std::iter::successors(error.source(), |cause| cause.source());

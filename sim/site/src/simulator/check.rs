@@ -9,7 +9,7 @@ use fencepost_check::{
     with_small_stock,
 };
 use fencepost_scenario::scenario::{Scenario, render};
-use fencepost_timeline::words::in_shell;
+use fencepost_scenario::shell;
 use serde::{Deserialize, Serialize};
 
 /// The width of refusals in letters.
@@ -62,12 +62,12 @@ pub fn answer(
         [one] => vec![one.asked.clone()],
         _ => names
             .iter()
-            .map(|it| in_shell(it))
-            .chain(asked.set.iter().map(|it| format!("--set {}", in_shell(it))))
+            .map(|it| shell::quote(it))
+            .chain(asked.set.iter().map(|it| shell::set_option(it)))
             .collect(),
     };
     words.extend(
-        (!asked.assume.is_empty()).then(|| format!("--assume {}", in_shell(&asked.assume))),
+        (!asked.assume.is_empty()).then(|| format!("--assume {}", shell::quote(&asked.assume))),
     );
     let command = format!("fencepost check {}", words.join(" "));
     let page = |report: &CheckReport| shown(&command, report, page_body);

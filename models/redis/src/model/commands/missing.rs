@@ -3,6 +3,9 @@
 //! The model answers both with an error, which a program may swallow. Its test would then pass with
 //! nothing done. So a server notes each thing that it lacks in the history of the run.
 
+use std::collections::BTreeSet;
+use std::sync::LazyLock;
+
 use bytes::Bytes;
 
 use super::{UNKNOWN_TO_SCRIPTS, is_option, lookup};
@@ -123,7 +126,10 @@ impl Missing {
 
 /// Whether `CONFIG GET` of some release has this parameter.
 pub fn is_real_parameter(name: &str) -> bool {
-    servers_with(&format!("config|set:{name}")).next().is_some()
+    static ALL: LazyLock<BTreeSet<&str>> = LazyLock::new(|| {
+        REAL_NAMES.split_whitespace().filter_map(|name| name.strip_prefix("config|set:")).collect()
+    });
+    ALL.contains(name)
 }
 
 fn is_about_the_name(error: &[u8]) -> bool {

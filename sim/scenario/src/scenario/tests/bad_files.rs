@@ -340,13 +340,12 @@ fn a_megabyte_of_anything_is_read_in_no_time() {
 }
 
 #[test]
-fn a_text_with_more_settings_than_a_server_has_is_not_read_as_its_configuration() {
-    let gets_advice = |lines: usize| {
-        error(&"# How often Redis looks for expired keys.\n\nhz 20\n".repeat(lines))
-            .contains("--set backend.hz=20")
-    };
-    assert!(gets_advice(2_000));
-    assert!(!gets_advice(2_001));
+fn a_configuration_of_any_length_gets_its_options() {
+    let repeated = "# How often Redis looks for expired keys.\n\nhz 20\nsave 60 1\n".repeat(3_000);
+    assert!(error(&repeated).contains("--set backend.hz=20"));
+    let masters: String =
+        (0..3_000).map(|number| format!("sentinel monitor m{number} 127.0.0.1 6379 2\n")).collect();
+    assert_eq!(error(&masters).matches("--set backend.quorum=2").count(), 3_000);
 }
 
 #[test]
@@ -355,7 +354,9 @@ fn the_shortest_configuration_of_a_server_gets_its_options() {
         ("sentinel monitor shop 127.0.0.1 6379 2\n", "quorum=2"),
         ("port 26379\nsentinel monitor shop 127.0.0.1 6379 2\n", "quorum=2"),
         ("APPENDONLY yes\n", "appendonly=yes"),
-        ("tickTime=3000\n", "tickTime=3000"),
+        ("appendonly yes\ndbfilename recipes.rdb\n", "appendonly=yes"),
+        ("tickTime=1500\n", "tickTime=1500"),
+        ("initLimit=7\rtickTime=1500\r", "tickTime=1500"),
         ("server.1=a:2888:3888\nserver.2=b:2888:3888\nserver.3=c:2888:3888\n", "servers=3"),
     ] {
         let shown = error(text);

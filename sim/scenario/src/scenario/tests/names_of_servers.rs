@@ -140,7 +140,8 @@ fn the_error_about_a_file_of_a_server_has_options_that_work() {
             "{help}"
         );
         let options = help.lines().filter_map(|it| it.trim().strip_prefix("--set "));
-        let options = Vec::from_iter(options.map(|it| it.trim_matches('\'')));
+        let options =
+            Vec::from_iter(options.map(|it| it.trim_end_matches(" \\").trim_matches('\'')));
         assert_eq!(read(kind, "", &options), read(kind, keys, &[]), "{help}");
     }
 }
