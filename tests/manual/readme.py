@@ -9,17 +9,19 @@ from program import Program
 PAGE = "README.md"
 OPTIONS = {
     "no token": "--set shop.fencing=off",
-    "token from the lock": "--set shop.fencing=reads-and-writes",
+    "lock's token, Kleppmann's check": "--set shop.fencing=reads-and-writes",
+    "lock's token, strict": "--set shop.fencing=strict",
     "token from the database": "--set shop.token_from=store",
 }
 BACKENDS = {"Redis": "redis", "Sentinel": "redis-sentinel", "RedLock": "redis-independent", "ZooKeeper": "zookeeper"}
 HOLDS = "lock holds"
+ONLY_IN_DATABASE = "a token or a version of the store does not protect it", "`strict` stands for SQL on a stock in the database"
 
 
 def cell(fencepost: Program, command: str, backend: str) -> str:
     """Words a run. One that sold nothing, or whose fault hit nothing, is no evidence of safety."""
     done = fencepost.run(f"{command} --format json")
-    if done.returncode == 2 and "a token or a version of the store does not protect it" in " ".join(done.stderr.split()):
+    if done.returncode == 2 and any(it in " ".join(done.stderr.split()) for it in ONLY_IN_DATABASE):
         return "no model"
     run = json.loads(done.stdout)
     if run["backend"] != backend:

@@ -20,6 +20,7 @@ pub fn setting(scenario: &Scenario, seed: u64) -> String {
         fencepost_core::shop::Fencing::Off => "fencing off",
         fencepost_core::shop::Fencing::Writes => "fencing on writes",
         fencepost_core::shop::Fencing::ReadsAndWrites => "fencing on reads and writes",
+        fencepost_core::shop::Fencing::Strict => "strict fencing",
     };
     format!(
         "{}, {fencing}; {} for {}{}{}; seed {}",

@@ -1,6 +1,5 @@
 //! Short texts: counts, durations, kinds of violations, the target of a fault.
 
-use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
@@ -31,14 +30,12 @@ pub fn kinds<'k>(kinds: impl IntoIterator<Item = &'k ViolationKind>) -> String {
     kinds.into_iter().map(|kind| kind.as_str()).collect::<Vec<_>>().join(", ")
 }
 
-/// Returns a word as a shell takes it.
-pub fn in_shell(word: &str) -> String {
-    // Every shell takes these signs as they are, though `shlex` quotes some of them.
-    let is_plain = |sign: char| sign.is_ascii_alphanumeric() || "-_.=:/,".contains(sign);
-    if !word.is_empty() && word.chars().all(is_plain) {
-        return word.to_owned();
+/// Says why the store has refused a token or a version. Only the strict check refuses one that equals its `mark`.
+pub fn why_refused(noun: &str, token: u64, mark: u64) -> String {
+    match token == mark {
+        true => format!("{noun} {token} is stored already"),
+        false => format!("its {noun} {token} is behind {mark}"),
     }
-    shlex::try_quote(word).map_or_else(|_| word.to_owned(), Cow::into_owned)
 }
 
 /// Returns the first `most` characters of a text, with an ellipsis if the text is longer.

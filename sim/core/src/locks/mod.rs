@@ -278,6 +278,11 @@ impl Held {
         self.grant
     }
 
+    /// Returns the number that tells this hold from the other holds of its process. `None` without a lock.
+    pub(crate) fn number(&self) -> Option<u32> {
+        self.belief.as_ref().map(|belief| belief.hold)
+    }
+
     /// Ends a hold that is lost already, without a release: the recipe takes part again by itself.
     pub fn leave(mut self) {
         self.belief = None;

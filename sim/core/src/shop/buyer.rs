@@ -19,7 +19,7 @@ use self::section::{hold, without_lock};
 use super::Database;
 use super::StockPlace;
 use super::lock_use::{LockUse, WithoutLock};
-use super::protocol::{Orders, ShopRequest};
+use super::protocol::{Fencing, Orders, ShopRequest};
 use crate::locks::{Guarded, Lock};
 use crate::machine::NodeId;
 use crate::process::Host;
@@ -89,6 +89,8 @@ pub struct ShopAddress {
     pub orders: NodeId,
     /// Where the stock is. Outside of the store, the buyer reaches it through a [`Database`].
     pub stock_in: StockPlace,
+    /// How the store checks tokens.
+    pub fencing: Fencing,
 }
 
 /// Buys under a lock until the shop is sold out.

@@ -4,7 +4,9 @@
 use std::time::Duration;
 
 use super::Database;
-use super::protocol::{Claim, Claimed, CountOrders, OrderCount, ShopReply, ShopRequest, Versioned};
+use super::protocol::{
+    Claim, Claimed, CountOrders, OrderCount, ShopReply, ShopRequest, StoreToken, Versioned,
+};
 use crate::machine::NodeId;
 use crate::message::Message;
 use crate::note::Note;
@@ -35,7 +37,20 @@ impl Client {
             // Boxed, so that the future stays small for all other locks.
             return Box::pin(database.0.ask(request)).await;
         }
-        match self.ask_for(request.name(), &Message::Shop(request)).await? {
+        self.ask_shop(request, Message::Shop(request)).await
+    }
+
+    /// Stores the token of a new grant and reads the stock in the same way. A database that has the lock too only reads.
+    pub async fn store_token(&mut self, token: Option<u64>) -> Option<ShopReply> {
+        let read = ShopRequest::Read { token };
+        if self.database.is_some() {
+            return self.ask(read).await;
+        }
+        self.ask_shop(read, StoreToken { token }.into()).await
+    }
+
+    async fn ask_shop(&mut self, request: ShopRequest, message: Message) -> Option<ShopReply> {
+        match self.ask_for(request.name(), &message).await? {
             Message::ShopReply(reply) => Some(reply),
             _ => None,
         }

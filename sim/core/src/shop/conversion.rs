@@ -57,7 +57,7 @@ impl<L: Lock> Both<L> {
             return Outcome::NoLock;
         };
         shop.work().await;
-        let outcome = match shop.read(reading.grant().token).await {
+        let outcome = match shop.read(Some(&reading)).await {
             Ok((0, _)) => Outcome::SoldOut,
             Ok(_) => order_under(shop, order, &mut self.write, &self.lock_use, || ()).await,
             Err(outcome) => outcome,
@@ -116,8 +116,12 @@ mod tests {
         let work = (Duration::from_millis(1), Duration::from_millis(1));
         let settings = BuyerSettings { work, ..BuyerSettings::default() };
         let lock_use = LockUse { conversion, ..LockUse::default() };
-        let shop =
-            ShopAddress { store: STORE, orders: STORE, stock_in: crate::shop::StockPlace::Store };
+        let shop = ShopAddress {
+            store: STORE,
+            orders: STORE,
+            stock_in: crate::shop::StockPlace::Store,
+            fencing: crate::shop::Fencing::Off,
+        };
         let mut bench = Bench::new(move |host| {
             let locks = ReadWrite { read: Free("read"), write: Free("write") };
             buy_with_both(host, locks, shop, settings, lock_use)

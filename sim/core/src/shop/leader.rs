@@ -87,7 +87,9 @@ async fn lead<L: Lock>(
         if lock.lost().cuts(shop.browse(outcome)).await.is_none() {
             return End::Lost;
         }
-        if turn.is_some_and(|turn| shop.host.mono().saturating_since(began) >= turn) {
+        let is_over = turn.is_some_and(|turn| shop.host.mono().saturating_since(began) >= turn);
+        // A leader whose token the store has not accepted could sell nothing in this term.
+        if is_over || shop.must_store_token(held) {
             return End::TurnOver;
         }
     }

@@ -55,7 +55,7 @@ impl Machine for OrderStore {
         };
         let request = match asked.request {
             Request::Shop(request) => request,
-            Request::Claim => return context.close(asked.connection),
+            Request::StoreToken(_) | Request::Claim => return context.close(asked.connection),
             Request::CountOrders(_) => {
                 let orders = self.ids.borrow().count();
                 return context.send(asked.connection, OrderCount { orders }.into());

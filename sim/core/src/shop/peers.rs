@@ -1,6 +1,6 @@
 //! The clients of a shop's server, by their connections.
 
-use super::protocol::{Claim, CountOrders, ShopRequest};
+use super::protocol::{Claim, CountOrders, ShopRequest, StoreToken};
 use crate::machine::{ConnectionId, Input, NodeId};
 use crate::message::Message;
 
@@ -13,6 +13,7 @@ pub(super) struct Asked {
 pub(super) enum Request {
     Shop(ShopRequest),
     CountOrders(CountOrders),
+    StoreToken(StoreToken),
     Claim,
 }
 
@@ -31,7 +32,10 @@ impl Peers {
                 let request = match message {
                     Message::Shop(request) => Request::Shop(*request),
                     message if message.get::<Claim>().is_some() => Request::Claim,
-                    message => Request::CountOrders(*message.get()?),
+                    message => match message.get() {
+                        Some(store) => Request::StoreToken(*store),
+                        None => Request::CountOrders(*message.get()?),
+                    },
                 };
                 let (_, from) = *self.open.iter().find(|(id, _)| *id == connection)?;
                 return Some(Asked { connection, from, request });

@@ -17,8 +17,13 @@ pub enum Fencing {
     /// The store checks the tokens of writes. It refuses a write whose token is lower than the
     /// highest one.
     Writes,
-    /// The store checks the tokens of reads too.
+    /// The store checks the tokens of reads too. This is Kleppmann's check, which accepts an equal token. So two
+    /// holders that have got the same token can both write.
     ReadsAndWrites,
+    /// The SQL that fencepost prints. A new holder first stores its token, which has to be higher than every earlier
+    /// one. The store then accepts only requests with exactly that token. A repeated token loses no data, but the
+    /// store refuses every holder until the tokens have caught up.
+    Strict,
 }
 
 /// Where and when orders are recorded.
@@ -128,7 +133,26 @@ impl Protocol for OrderCount {
     }
 }
 
-/// A read that also asks the store for a new fencing token: `UPDATE SET token = token + 1 RETURNING token, stock`.
+/// The first read under a grant with [`Fencing::Strict`]: `UPDATE SET token = … WHERE token < …`, and then the `SELECT`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(tag = "request", rename = "store-token")]
+pub(super) struct StoreToken {
+    pub token: Option<u64>,
+}
+
+impl Protocol for StoreToken {
+    fn name(&self) -> Cow<'_, str> {
+        ShopRequest::Read { token: self.token }.name().into()
+    }
+
+    fn shop_request(&self) -> Option<ShopRequest> {
+        Some(ShopRequest::Read { token: self.token })
+    }
+}
+
+/// A read that also gives the stock a new fencing token: `UPDATE SET token = …`, and then the `SELECT`.
+///
+/// The printed SQL stores a random value. Only its equality matters, so the model numbers these values from 1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "request", rename = "claim")]
 pub(super) struct Claim {}

@@ -50,8 +50,8 @@ pub async fn read_with<L: Lock>(
 pub(super) async fn read<L: Lock>(shop: &mut Shop, lock: &Guarded<L>, held: &Held) -> Outcome {
     let (host, lease_check) = (shop.host.clone(), shop.settings.lease_check);
     let end = || lock.valid_until(held);
-    let (lost, token) = (lock.lost(), held.grant().token);
-    let section = async { lost.cuts(Seen::read(shop, token)).await.ok_or(Stop::LockLost) };
+    let lost = lock.lost();
+    let section = async { lost.cuts(Seen::read(shop, Some(held))).await.ok_or(Stop::LockLost) };
     let read = match lease_check {
         LeaseCheck::Throughout => until_end(&host, section, &end).await,
         LeaseCheck::None | LeaseCheck::BeforeWrite => section.await,
@@ -76,11 +76,11 @@ pub(super) async fn read<L: Lock>(shop: &mut Shop, lock: &Guarded<L>, held: &Hel
 struct Seen(Note);
 
 impl Seen {
-    async fn read(shop: &mut Shop, token: Option<u64>) -> Result<Self, Outcome> {
+    async fn read(shop: &mut Shop, held: Option<&Held>) -> Result<Self, Outcome> {
         let host = shop.host.clone();
         let thread = host.thread();
         shop.work().await;
-        let (stock, token) = shop.read(token).await?;
+        let (stock, token) = shop.read(held).await?;
         let stock_by = host.last_taken();
         host.note(Note::StockSeen { thread, stock });
         shop.hold().await;

@@ -63,7 +63,8 @@ fn of_note(
         }
         Note::Fenced { token: with, mark, .. } => {
             let Some(tokens) = tokens else { return Some(("refused", "refused".to_owned())) };
-            let why = token(with).map(|token| format!("{token} < {}", tokens.short(*mark)));
+            let sign = if *with < Some(*mark) { '<' } else { '=' };
+            let why = token(with).map(|token| format!("{token} {sign} {}", tokens.short(*mark)));
             ("refused", format!("refused: {}", why.as_deref().unwrap_or("no token")))
         }
         Note::Freed { lock, cause: Freed::Expired, .. } => {

@@ -85,7 +85,8 @@ fn noted(history: &History, note: &Note) -> String {
             let (from, request) = (history.name(*from), if *write { "write" } else { "read" });
             match token {
                 Some(token) => {
-                    format!("refuses a {request} of {from}: its {word} {token} is behind {mark}")
+                    let why = fencepost_timeline::words::why_refused(word, *token, *mark);
+                    format!("refuses a {request} of {from}: {why}")
                 }
                 None => format!("refuses a {request} of {from}: it has no token"),
             }

@@ -517,14 +517,14 @@ impl Scenario {
             })
         };
         let stock_in = self.shop.stock_in;
+        // Behind Redis, the store gets only conditional updates, which have no token.
+        let fencing = if stock_in.is_in_redis() { Fencing::Off } else { self.fencing() };
         if stock_in == StockPlace::Redis {
             let store = add_orders(world, "store");
-            return ShopAddress { store, orders: store, stock_in };
+            return ShopAddress { store, orders: store, stock_in, fencing };
         }
         let books = Books::opened_with(self.shop.stock, ids.clone());
-        // Behind Redis, the store gets only conditional updates, which have no token.
         let is_behind_redis = stock_in == StockPlace::RedisAndStore;
-        let fencing = if is_behind_redis { Fencing::Off } else { self.fencing() };
         let settings = StoreSettings { fencing, orders: self.shop.buyer.orders };
         // The node is there in any case, so that a seed draws the same faults wherever the stock is.
         let is_unused = self.has_stock_in_database();
@@ -535,9 +535,9 @@ impl Scenario {
             if is_unused { store.unused() } else { store }
         });
         if !self.shop.has_order_store() {
-            return ShopAddress { store, orders: store, stock_in };
+            return ShopAddress { store, orders: store, stock_in, fencing };
         }
-        ShopAddress { store, orders: add_orders(world, "orders"), stock_in }
+        ShopAddress { store, orders: add_orders(world, "orders"), stock_in, fencing }
     }
 
     /// Whether the parts fit together.

@@ -9,10 +9,15 @@ use crate::world::history::History;
 /// Returns the cause of the last refusal, with its cure. `None` if the store has refused no request that had a token.
 pub fn why_tokens_were_refused(history: &History) -> Option<&'static str> {
     let refusals = history.notes().filter_map(|(id, _, note)| match note {
-        Note::Fenced { from, token: Some(_), .. } => Some((id, *from)),
+        Note::Fenced { from, token: Some(token), mark, .. } => Some((id, *from, token == mark)),
         _ => None,
     });
-    let (refusal, client) = refusals.last()?;
+    let (refusal, client, is_equal) = refusals.last()?;
+    if is_equal {
+        return Some(
+            "The strict check needs a higher token with each grant, and the first one has to be above 0",
+        );
+    }
     let mut holds = holds(history);
     holds.retain(|it| it.begin < refusal);
     let Some(own) = holds.iter().rfind(|it| it.node == client) else {

@@ -180,7 +180,7 @@ fn say_note(state: &State<'_>, id: RecordId, record: &Record, note: &Note) -> Op
                     "the key of its lock is gone".to_owned()
                 }
                 Some(token) => {
-                    format!("its {} {token} is behind {mark}", state.history().token_word())
+                    crate::words::why_refused(state.history().token_word(), *token, *mark)
                 }
                 None => "it has no token".to_owned(),
             };

@@ -390,10 +390,12 @@ impl<'h> Turns<'h> {
                 let sale = earlier().find(|it| raises(it.2))?.0;
                 Some(Turn { ordered: Some(sale), ..turn_of(sender(self.history, sale)?)? })
             }
-            Note::Fenced { token: stale, .. } => {
+            Note::Fenced { token: stale, mark, .. } => {
+                // The strict check also refuses the token that it has stored for another holder.
+                let beats = |token: &Option<u64>| token > stale || *token == Some(*mark);
                 let newer = || {
                     earlier().filter_map(|(id, _, note)| match note {
-                        Note::StockServed { to, token, .. } if token > stale => Some((*to, id)),
+                        Note::StockServed { to, token, .. } if beats(token) => Some((*to, id)),
                         _ => None,
                     })
                 };

@@ -4,11 +4,12 @@ use std::time::Duration;
 
 use super::redis_stock::{InRedis, NEXT_CUSTOMER};
 use super::{BuyerSettings, LeaseCheck, ShopAddress};
+use crate::locks::Held;
 use crate::note::{Note, ReleaseOutcome};
 use crate::process::Host;
 use crate::shop::client::Client;
 use crate::shop::lock_use::{Commit, LockUse, TokenFrom};
-use crate::shop::protocol::{Orders, ShopReply, ShopRequest};
+use crate::shop::protocol::{Fencing, Orders, ShopReply, ShopRequest};
 use crate::shop::{Database, Reload, StockPlace};
 use crate::time::Mono;
 
@@ -45,6 +46,9 @@ pub struct Shop {
     pub settings: BuyerSettings,
     commit: Commit,
     token_from: TokenFrom,
+    fencing: Fencing,
+    /// The hold whose token the store has accepted under [`Fencing::Strict`].
+    stored_for: Option<u32>,
     hold: Option<(Duration, Duration)>,
     pub store: Client,
     pub orders: Client,
@@ -74,6 +78,8 @@ impl Shop {
             settings,
             commit: lock_use.commit,
             token_from: lock_use.token_from,
+            fencing: address.fencing,
+            stored_for: None,
             hold: lock_use.hold,
             store,
             orders,
@@ -151,8 +157,18 @@ impl Shop {
         self.token_from != TokenFrom::Lock && self.store.database.is_none()
     }
 
-    /// Reads the stock under a grant with this token. Returns it with the token for the next requests.
-    pub async fn read(&mut self, token: Option<u64>) -> Result<(u64, Option<u64>), Outcome> {
+    /// Whether the write of an order needs the token of its read, even after the buyer has entered its lock again.
+    pub fn keeps_token(&self) -> bool {
+        self.claims_tokens() || self.fencing == Fencing::Strict
+    }
+
+    /// Whether the store has yet to accept the token of this hold, without which it refuses all requests.
+    pub fn must_store_token(&self, held: &Held) -> bool {
+        self.fencing == Fencing::Strict && !self.claims_tokens() && self.stored_for != held.number()
+    }
+
+    /// Reads the stock under a hold, or without the lock. Returns it with the token for the next requests.
+    pub async fn read(&mut self, held: Option<&Held>) -> Result<(u64, Option<u64>), Outcome> {
         if self.claims_tokens() {
             if self.token_from == TokenFrom::Version {
                 let read = self.store.read_version().await.ok_or(Outcome::Unknown)?;
@@ -161,8 +177,16 @@ impl Shop {
             let claimed = self.store.claim().await.ok_or(Outcome::Unknown)?;
             return Ok((claimed.stock, Some(claimed.token)));
         }
-        match self.ask_stock(ShopRequest::Read { token }).await {
-            Some(ShopReply::Stock { stock }) => Ok((stock, token)),
+        let token = held.and_then(|held| held.grant().token);
+        let reply = match held.is_some_and(|held| self.must_store_token(held)) {
+            true => self.store.store_token(token).await,
+            false => self.ask_stock(ShopRequest::Read { token }).await,
+        };
+        match reply {
+            Some(ShopReply::Stock { stock }) => {
+                self.stored_for = held.and_then(Held::number);
+                Ok((stock, token))
+            }
             Some(ShopReply::Fenced { mark }) => Err(Outcome::Refused { mark }),
             _ => Err(Outcome::Unknown),
         }

@@ -25,22 +25,22 @@ pub async fn hold<L: Lock>(
     if shop.settings.reenters {
         // No lock that can be entered twice moves the end that it has told, or is asked whether it is held.
         let end = || grant.valid_until;
-        let (token, is_held) = (grant.token, &async || None);
-        let section = Section { order, is_alone, token, end: &end, is_held, lost };
+        let (held, is_held) = (Some(held), &async || None);
+        let section = Section { order, is_alone, held, end: &end, is_held, lost };
         return section.carry_out(shop, Some(lock)).await;
     }
     let lock = &*lock;
     let (end, is_held) = (|| lock.valid_until(held), async || lock.is_held(held).await);
-    let (token, end, is_held) = (grant.token, &end, &is_held);
-    let section = Section { order, is_alone, token, end, is_held, lost };
+    let (held, end, is_held) = (Some(held), &end, &is_held);
+    let section = Section { order, is_alone, held, end, is_held, lost };
     section.carry_out::<L>(shop, None).await
 }
 
 /// Does a buyer's work without the lock.
 pub async fn without_lock<L: Lock>(shop: &mut Shop, order: u64, lock: &Guarded<L>) -> Outcome {
-    let (is_alone, token, lost) = (lock.permits() == 1, None, Lost::never());
+    let (is_alone, held, lost) = (lock.permits() == 1, None, Lost::never());
     let (end, is_held) = (&|| None, &async || None);
-    let section = Section { order, is_alone, token, end, is_held, lost };
+    let section = Section { order, is_alone, held, end, is_held, lost };
     section.carry_out::<L>(shop, None).await
 }
 
@@ -50,7 +50,7 @@ struct Section<'a, E, H> {
     /// Whether only one client at a time can hold the lock. Under a semaphore, the buyer needs the
     /// store's conditional update.
     is_alone: bool,
-    token: Option<u64>,
+    held: Option<&'a Held>,
     /// The end of the lease, as far as it is known.
     end: &'a E,
     /// Whether the lock is still held, where it can be asked.
@@ -68,13 +68,13 @@ pub enum Stop {
 impl<E: Fn() -> Option<Mono>, H: AsyncFn() -> Option<bool>> Section<'_, E, H> {
     /// Places the order, under the lock that is entered once more where there is one.
     async fn carry_out<L: Lock>(self, shop: &mut Shop, lock: Option<&mut Guarded<L>>) -> Outcome {
-        let Self { order, is_alone, token, end, is_held, lost } = self;
+        let Self { order, is_alone, held, end, is_held, lost } = self;
         let (host, lease_check) = (shop.host.clone(), shop.settings.lease_check);
         // The outcome of the order, once it is known.
         let known = Cell::new(None);
         let section = async {
             let outcome = match is_alone {
-                true => read_and_write(shop, (order, token), end, is_held, lock).await,
+                true => read_and_write(shop, (order, held), end, is_held, lock).await,
                 false => take(shop, order, end, is_held).await,
             };
             known.set(Some(outcome));
@@ -131,13 +131,13 @@ pub async fn until_end<T>(
 /// The critical section. Between the read and the write lies a little work of the buyer's own.
 async fn read_and_write<L: Lock>(
     shop: &mut Shop,
-    (order, token): (u64, Option<u64>),
+    (order, held): (u64, Option<&Held>),
     end: &impl Fn() -> Option<Mono>,
     is_held: &impl AsyncFn() -> Option<bool>,
     lock: Option<&mut Guarded<L>>,
 ) -> Outcome {
     shop.work().await;
-    let (stock, token) = match shop.read(token).await {
+    let (stock, token) = match shop.read(held).await {
         Ok(read) => read,
         Err(outcome) => return outcome,
     };
@@ -154,7 +154,7 @@ async fn read_and_write<L: Lock>(
     };
     let held = lock.acquire().await;
     shop.work().await;
-    let token = if shop.claims_tokens() { token } else { held.grant().token };
+    let token = if shop.keeps_token() { token } else { held.grant().token };
     let outcome = shop.write(order, ShopRequest::Write { order, stock, token }).await;
     lock.release(held).await;
     outcome

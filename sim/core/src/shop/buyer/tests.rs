@@ -20,8 +20,12 @@ use crate::shop::store::{Books, Store, StoreSettings};
 const STORE: NodeId = NodeId(0);
 const ORDERS: NodeId = NodeId(1);
 const BUYER: NodeId = NodeId(2);
-pub const ADDRESS: ShopAddress =
-    ShopAddress { store: STORE, orders: ORDERS, stock_in: crate::shop::StockPlace::Store };
+pub const ADDRESS: ShopAddress = ShopAddress {
+    store: STORE,
+    orders: ORDERS,
+    stock_in: crate::shop::StockPlace::Store,
+    fencing: crate::shop::Fencing::Off,
+};
 /// The buyer's first order.
 const FIRST: u64 = 2_000_000_001;
 

@@ -39,7 +39,12 @@ fn node(scheduler: Scheduler) -> Bench {
     let lock_use = LockUse { try_for: Some(Duration::ZERO), ..LockUse::default() };
     let schedule = Schedule { every: Duration::from_secs(60), scheduler };
     let (shop, settings) = (
-        ShopAddress { store: STORE, orders: STORE, stock_in: crate::shop::StockPlace::Store },
+        ShopAddress {
+            store: STORE,
+            orders: STORE,
+            stock_in: crate::shop::StockPlace::Store,
+            fencing: crate::shop::Fencing::Off,
+        },
         BuyerSettings::default(),
     );
     Bench::new(|host| run_on_schedule(host, EverySecond(false), shop, settings, lock_use, schedule))

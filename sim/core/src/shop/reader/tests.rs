@@ -11,8 +11,12 @@ use crate::message::Message;
 use crate::note::{Name, ReleaseOutcome};
 use crate::shop::protocol::{CountOrders, OrderCount, ShopReply};
 
-const ADDRESS: ShopAddress =
-    ShopAddress { store: NodeId(7), orders: NodeId(8), stock_in: crate::shop::StockPlace::Store };
+const ADDRESS: ShopAddress = ShopAddress {
+    store: NodeId(7),
+    orders: NodeId(8),
+    stock_in: crate::shop::StockPlace::Store,
+    fencing: crate::shop::Fencing::Off,
+};
 const MS: Duration = Duration::from_millis(1);
 
 /// Nobody else wants it, and its lease is for a second. It is lost when the test says so.

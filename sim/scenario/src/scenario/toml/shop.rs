@@ -12,10 +12,11 @@ use crate::scenario::{Recipe, Shop};
 /// More orders than any run has time for.
 const MAX_STOCK: u64 = 1_000_000_000;
 
-const FENCING_MODES: [(&str, Fencing); 3] = [
+const FENCING_MODES: [(&str, Fencing); 4] = [
     ("off", Fencing::Off),
     ("writes", Fencing::Writes),
     ("reads-and-writes", Fencing::ReadsAndWrites),
+    ("strict", Fencing::Strict),
 ];
 
 /// More retries than any client makes.
@@ -40,7 +41,7 @@ pub(super) fn shop(keys: &mut Keys<'_, '_>, it: &mut Shop) {
                    a read-write lock, and none under other locks";
     keys.key("readers", readers, Maybe(0..=Shop::MAX_BUYERS), &mut it.readers);
     let fencing = "the requests on which the store checks tokens; it refuses a token that is older \
-                   than the newest it has seen";
+                   than the newest it has seen; `strict` also refuses a new holder whose token is equal to that one";
     keys.shown("fencing", fencing, OneOf("fencing mode", &FENCING_MODES), &mut it.fencing);
     let from = "who issues the fencing token; with `store`, a holder gets one when it reads the stock, and \
                 the store checks it even if `fencing` is off; with `version`, the store checks a version \

@@ -551,6 +551,9 @@ impl Teller<'_, '_> {
             Note::Fenced { write, token, mark, .. } => {
                 let what = if *write { "order" } else { "read" };
                 let why = match machines.token(*token).zip(machines.token(Some(*mark))) {
+                    Some((own, _)) if *token == Some(*mark) => {
+                        format!("token {own} is stored already")
+                    }
                     Some((own, mark)) => format!("its token {own} is lower than {mark}"),
                     None => "it has no token".to_owned(),
                 };
