@@ -53,6 +53,7 @@ part-try-fixes() {
     fi
     real orm_versions.py
     real cures "$PROGRAM" 'last item'
+    real cures "$PROGRAM" failover
     real flash_sales.py "$PROGRAM"
     for suite in "${suites[@]}"; do
         case $suite in

@@ -7,11 +7,12 @@
 
 import contextlib
 import os
+import secrets
 import sys
 import time
 
 import redis
-from sqlalchemy import create_engine, select, update
+from sqlalchemy import BigInteger, create_engine, select, update
 from sqlalchemy.exc import OperationalError
 from sqlalchemy.orm import DeclarativeBase, Mapped, Session, mapped_column
 
@@ -27,7 +28,7 @@ class Stock(Base):
     __tablename__ = "stock"
     id: Mapped[int] = mapped_column(primary_key=True)
     items: Mapped[int]
-    token: Mapped[int]
+    token: Mapped[int] = mapped_column(BigInteger)
 
 
 class Order(Base):
@@ -38,9 +39,10 @@ class Order(Base):
 
 def claim(stock_id: int) -> tuple[int, int]:
     """Call it after you get the lock. Use only the stock that it returns."""
+    token = secrets.randbits(63)
     with Session(engine) as own, own.begin():  # Not the session of the request.
-        own.execute(update(Stock).where(Stock.id == stock_id).values(token=Stock.token + 1))
-        token, items = own.execute(select(Stock.token, Stock.items).where(Stock.id == stock_id)).one()
+        own.execute(update(Stock).where(Stock.id == stock_id).values(token=token))
+        items = own.execute(select(Stock.items).where(Stock.id == stock_id)).scalar_one()
     return token, items
 
 

@@ -5,6 +5,7 @@
 The failure has to show without the printed code, and not with it. All servers are on 127.0.0.1.
 The SQL that protects the stock also runs in every order of its statements, and so does the check-and-set of `demo redlock`.
 The name `every order` selects only that. `last item` selects each sale in SQL that `check`, `demo`, the slides and the manual show.
+`failover` selects the printed sales in a failover between two PostgreSQL servers.
 """
 
 import multiprocessing
@@ -17,6 +18,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
+import failover  # noqa: E402
 import in_python  # noqa: E402
 import in_sql  # noqa: E402
 import interleavings  # noqa: E402
@@ -82,11 +84,19 @@ EVERY_ORDER = [
 ]
 
 
+def about(question):
+    command = [sys.argv[1], "check", *question.split(), "--about"]
+    return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout
+
+
 def printed(question):
     """Returns the code of each cure."""
-    command = [sys.argv[1], "check", *question.split(), "--about"]
-    about = subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout
-    return {name: textwrap.dedent(code) for name, code in re.findall(r"^Fix: (.*)\n((?:  .*\n)+)", about, re.M)}
+    return {name: textwrap.dedent(code) for name, code in re.findall(r"^Fix: (.*)\n((?:  .*\n)+)", about(question), re.M)}
+
+
+def only_sql(code):
+    """The experiments have their own tokens, in the place of the Python before the SQL."""
+    return re.sub(r"(?s)\A.*?(?=-- Run this migration)", "", code)
 
 
 def lesson():
@@ -109,8 +119,7 @@ def in_every_order(store):
     with Servers() as servers:
         for question, name, cases, guards in EVERY_ORDER:
             if is_chosen(title := f"every order on {store}: {name}"):
-                # The cases have their own tokens, in the place of the Python before the SQL.
-                sql = re.sub(r"(?s)\A.*?(?=-- Run this migration)", "", printed(question)[name])
+                sql = only_sql(printed(question)[name])
                 wrong += interleavings.failures(getattr(servers, store), title, sql, cases, guards)
         if is_chosen(title := f"every order on {store}: check-and-set"):
             wrong += interleavings.failures(getattr(servers, store), title, check_and_set(), *interleavings.CHECK_AND_SET)
@@ -124,6 +133,9 @@ def main():
     wrong += [f"no comment says where this goes: {it}" for it in unplaced()]
     with ProcessPoolExecutor(2, multiprocessing.get_context("fork")) as processes:
         wrong += sum(processes.map(in_every_order, ["postgresql", "mariadb"]), [])
+    if is_chosen("failover"):
+        sales = {name: only_sql(cures[REDIS_PY][name]) for name in (CLAIM, TOKEN, VERSION, NO_LOCK)}
+        wrong += failover.failures(sales, CLAIM, about(REDIS_PY))
     with Servers() as servers:
         if is_chosen("last item"):
             fixes = [*cures[REDIS_PY].values(), *printed(REDIS_PY + " --set stock_in=redis").values()]

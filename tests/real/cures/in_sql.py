@@ -3,6 +3,7 @@
 import contextlib
 import ctypes
 import re
+import secrets
 import socket
 import struct
 import time
@@ -15,6 +16,7 @@ from servers import ERRORS
 
 WRITE, ORDER = "UPDATE stock SET items", "INSERT INTO orders (stock_id) VALUES (:id)"
 PLAIN = f"SELECT items FROM stock WHERE id = :id; {WRITE} = :items WHERE id = :id; {ORDER}; COMMIT;"
+DRAWS_TOKEN = "63 new random bits"
 SO_ATTACH_FILTER = 26
 DROP_ALL = ctypes.create_string_buffer(struct.pack("HBBI", 6, 0, 0, 0))  # The BPF program `return 0`.
 
@@ -70,7 +72,7 @@ class Order:
 
     def __init__(self, connection, code, token=None):
         self.cursor, self.rest = connection.cursor(), steps(code)
-        self.values = {"id": 1, "token": token}
+        self.values = {"id": 1, "token": secrets.randbits(63) if DRAWS_TOKEN in code else token}
         while not self.rest[0][0].startswith(WRITE):
             if " stock " in (text := self.step()):
                 assert self.cursor.rowcount == 1, f"the store refuses the newest holder: {text}"

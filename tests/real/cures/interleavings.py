@@ -14,7 +14,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor, wait
 from dataclasses import dataclass
 
-from in_sql import ORDER, execute, set_up, steps
+from in_sql import DRAWS_TOKEN, ORDER, execute, set_up, steps
 
 STORED_TOKEN = 5
 # The server may wake either of two waiting statements, so a run cannot be steered from there. It still ends and is judged.
@@ -63,7 +63,14 @@ FENCE = WITH_TOKENS, [
     (WRITE_GUARD, RISING),
     (STOPS, RISING),
 ]
-CLAIM = WITHOUT_TOKENS, [("BEGIN;(?= UPDATE stock SET token)", TWO), (r" \+ 1", TWO), (WRITE_GUARD, TWO), (STOPS, TWO)]
+# Fixed numbers stand for the random tokens, so that a step can run again. Each buyer adds 100 for each order.
+DRAWN = Case("two", (12, 11))
+CLAIM = [
+    DRAWN,
+    Case("three", (12, 11, 13)),
+    Case("leaders", DRAWN.tokens, sales=2),
+    Case("old snapshot", DRAWN.tokens, before=OLD_SNAPSHOT),
+], [(WRITE_GUARD, DRAWN), (STOPS, DRAWN)]
 VERSION = WITHOUT_TOKENS, [(r" \+ 1", TWO), (" AND version = :version", TWO), (STOPS, TWO)]
 # Random values have no order, and each buyer has its own.
 RANDOM = Case("random", ("f3a9", "07c1"))
@@ -89,7 +96,8 @@ def program(code, sales):
 
 
 class Buyer:
-    def __init__(self, cursor, rest, token):
+    def __init__(self, cursor, rest, token, draws):
+        self.draws = draws
         self.cursor, self.rest, self.values = cursor, rest, {"id": 1, "token": token}
         self.sold, self.under_way = 0, None
         self.since_commit = ()  # The locks of a transaction depend on its statements, their rows and their waits.
@@ -102,6 +110,8 @@ class Buyer:
 
     def execute(self):
         text, ending = self.rest[0]
+        if self.draws and "SET token" in text:
+            self.values["token"] += 100
         rows = execute(self.cursor, text, self.values)
         self.rest = self.rest[1:]
         has_ended = text in ("COMMIT", "ROLLBACK")
@@ -123,7 +133,7 @@ class Run:
         database.admin.execute("DELETE FROM orders")
         for cursor in cursors if case.before else []:
             cursor.execute(case.before)
-        self.buyers = [Buyer(cursor, program(code, case.sales), it) for cursor, it in zip(cursors, case.tokens)]
+        self.buyers = [Buyer(cursor, program(code, case.sales), it, DRAWS_TOKEN in code) for cursor, it in zip(cursors, case.tokens)]
         self.look()
 
     def look(self):

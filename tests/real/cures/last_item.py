@@ -2,12 +2,13 @@
 
 import html
 import re
+import secrets
 import textwrap
 
 from in_sql import ORDER, WRITE, Order, set_up
 from places import REPOSITORY
 from servers import HOST
-from sqlalchemy import create_engine, orm, select, update
+from sqlalchemy import BigInteger, create_engine, orm, select, update
 
 PAGE = (REPOSITORY / "docs/reference/fencing.md").read_text()
 TOKEN_COLUMN = "ALTER TABLE stock ADD token bigint NOT NULL DEFAULT 0; COMMIT; -- the migration\n"
@@ -18,9 +19,9 @@ def sales(fixes, lesson):
     slides = re.findall(r'(?s)<div class="sql">(.*?)</div>', (REPOSITORY / "docs/slides.html").read_text())
     for place, least, texts in [
         ("check", 5, [re.sub(r"(?s)\A.*?(?=-- Run this migration)", "", it) for it in fixes]),
-        ("demo", 2, map(textwrap.dedent, re.findall(r"(?:^    .*\n)+", lesson, re.M))),
-        ("slides", 2, [html.unescape("\n".join(re.findall(r"(?s)<pre>(.*?)</pre>", it))) for it in slides]),
-        ("manual", 5, re.findall(r"(?s)```sql\n(.*?)```", PAGE)),
+        ("demo", 1, map(textwrap.dedent, re.findall(r"(?:^    .*\n)+", lesson, re.M))),
+        ("slides", 1, [html.unescape("\n".join(re.findall(r"(?s)<pre>(.*?)</pre>", it))) for it in slides]),
+        ("manual", 4, re.findall(r"(?s)```sql\n(.*?)```", PAGE)),
     ]:
         found = [it for it in dict.fromkeys(texts) if "COMMIT" in it and re.search(rf"{WRITE}[^;]* AND ", it)]
         assert len(found) >= least, f"{place} has only {len(found)} sales"
@@ -57,7 +58,7 @@ def books_before_commit(database, code):
 def books_of_sqlalchemy(database):
     set_up(database.fresh(1), TOKEN_COLUMN)
     engine = create_engine(database.url.format(HOST, database.port))
-    names = vars(orm) | {"engine": engine, "select": select, "update": update, "__name__": __name__}
+    names = vars(orm) | {"engine": engine, "select": select, "update": update, "BigInteger": BigInteger, "secrets": secrets, "__name__": __name__}
     example = (REPOSITORY / "examples/try/orm_token.py").read_text()
     (code,) = re.findall(r"(?s)```python\n(.*?)```", PAGE)
     assert code in example

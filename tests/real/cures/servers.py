@@ -59,17 +59,31 @@ class PostgreSql(Database):
     drop_tokens = "DROP SEQUENCE IF EXISTS tokens"
     counts = {"matched": {}}
 
+    def __init__(self, primary=None):
+        """With a `primary`, the server is its asynchronous replica."""
+        super().__init__()
+        self.primary = primary
+
     def begin(self):
         programs = os.path.dirname(max(glob.glob("/usr/lib/postgresql/*/bin/initdb")))
         user = "postgres" if os.geteuid() == 0 else None  # The server refuses to run as root.
         if user:
             shutil.chown(self.folder, user)
         how = {"cwd": self.folder, "user": user, "stdout": subprocess.DEVNULL, "stderr": subprocess.DEVNULL}
-        subprocess.run([f"{programs}/initdb", "-D", "data", "-N", "-A", "trust", "-U", "shop"], check=True, **how)
+        create = [f"{programs}/initdb", "-A", "trust"]
+        if self.primary:
+            create = [f"{programs}/pg_basebackup", "-c", "fast", "-R", "-h", HOST, "-p", str(self.primary.port)]
+        subprocess.run([*create, "-D", "data", "-N", "-U", "shop"], check=True, **how)
         (self.port,) = free_ports(1)
         command = [f"{programs}/postgres", "-D", "data", "-h", HOST, "-p", str(self.port), "-k", "", "-F"]
-        self.callback(self.enter_context(subprocess.Popen(command, **how)).send_signal, signal.SIGQUIT)
+        self.process = self.enter_context(subprocess.Popen(command, **how))
+        self.callback(self.crash)
         self.wait()
+        self.admin = self.connect(autocommit=True).cursor()
+
+    def crash(self):
+        self.process.send_signal(signal.SIGQUIT)
+        self.process.wait()
 
     def end_session(self, connection):
         self.ask(f"SELECT pg_terminate_backend({connection.info.backend_pid}, 10000)")

@@ -32,30 +32,30 @@ const WRITE: Check = Check {
 };
 
 const READ: Check = Check {
-    what: "This read stores the token, commits, and checks it. If a statement finds no row, the store has refused it:",
+    what: "This read stores the token, commits, and checks it. If a statement finds no row, the store has refused it. \
+           It also refuses a new holder with an equal token, as `shop.fencing = \"strict\"` does:",
     sql: "UPDATE stock SET token = :token\n\
           WHERE id = :id AND token < :token; COMMIT; -- 0 rows: stop\n\
           SELECT items FROM stock WHERE id = :id AND token = :token;",
 };
 
+/// A holder stores a value of its own with its read, and writes only while the row has that value.
+const STORE_AND_COMPARE: &str = "BEGIN; UPDATE stock SET token = :token WHERE id = :id;\n\
+    SELECT items FROM stock WHERE id = :id; COMMIT; -- 0 items: stop\n\
+    BEGIN; UPDATE stock SET items = :items\n\
+    WHERE id = :id AND token = :token; -- 0 rows: ROLLBACK and stop\n\
+    INSERT INTO orders (stock_id) VALUES (:id); COMMIT;";
+
 pub(crate) const CLAIM: Check = Check {
-    what: "Here the store issues the token at the read. If the write changes no row, the store has refused it:",
-    sql: "BEGIN; UPDATE stock SET token = token + 1 WHERE id = :id;\n\
-          SELECT token, items FROM stock WHERE id = :id;\n\
-          COMMIT; -- 0 items: stop\n\
-          BEGIN; UPDATE stock SET items = :items\n\
-          WHERE id = :id AND token = :token; -- 0 rows: ROLLBACK and stop\n\
-          INSERT INTO orders (stock_id) VALUES (:id); COMMIT;",
+    what: "Here each read stores a new random token, which no failover can repeat. If the write changes no row, the \
+           store has refused it:",
+    sql: STORE_AND_COMPARE,
 };
 
 /// The proposal of <http://antirez.com/news/101>.
 pub(crate) const CHECK_AND_SET: Check = Check {
-    what: "This is antirez's check-and-set. Its token is the lock's random value, and the store has no counter:",
-    sql: "BEGIN; UPDATE stock SET token = :token WHERE id = :id;\n\
-          SELECT items FROM stock WHERE id = :id; COMMIT; -- 0 items: stop\n\
-          BEGIN; UPDATE stock SET items = :items\n\
-          WHERE id = :id AND token = :token; -- 0 rows: ROLLBACK and stop\n\
-          INSERT INTO orders (stock_id) VALUES (:id); COMMIT;",
+    what: "This is antirez's check-and-set. It has the same statements, with the lock's random value as the token:",
+    sql: STORE_AND_COMPARE,
 };
 
 /// Returns the lessons of the class, in order.

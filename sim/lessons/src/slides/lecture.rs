@@ -367,8 +367,8 @@ const SENTINEL: &[Scene] = &[
         "The store's token needs only one more column.",
         CLAIM,
         [
-            "Raise the token, and read the stock:",
-            "Write only if no other buyer has raised it since, or else start again:",
+            "Store a new random token, and read the stock:",
+            "Write only if no other buyer has replaced it since, or else start again:",
         ],
     ),
 ];
@@ -465,7 +465,7 @@ const REDLOCK: &[Scene] = &[
         ),
     ]),
     Sql(
-        "antirez proposes check-and-set, with no counter, which works wherever the store's token does.",
+        "antirez proposes check-and-set, which uses the lock's random value as the store's token.",
         CHECK_AND_SET,
         [
             "Each grant has a random value. Store it as the token, and read the stock:",
