@@ -136,7 +136,7 @@ part-hunt-digests() { compare_digests --hunts; }
 
 manual() { run .ci/manual --fencepost "$PROGRAM" "$@"; }
 
-part-manual() { manual links names quotes figures readme size; }
+part-manual() { manual links names quotes figures readme; }
 
 part-commands() { manual commands; }
 

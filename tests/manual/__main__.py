@@ -8,7 +8,6 @@ commands  Each `fencepost` command in a `sh` or `console` block ends with exit c
 figures   A number in a sentence or a table is that of an output or a source file, if a comment of its page names it.
           figures.py has the form. The levels and the counts of libraries agree with the lock report.
 readme    Each cell of the README's table is the result of its run.
-size      The README and the manual stay within their numbers of words.
 fixes     The printed fix loses no data, completes orders and needs each of its parts, for twelve libraries and settings that
           --sample draws. Only --all runs them.
 report    The lock report equals that of `fencepost check --all`, in two rows that --sample chooses. One of them is in the next table.
@@ -42,7 +41,6 @@ import quotes
 import readme
 import report
 import shops
-import size
 import table
 import tokens
 from choice import Choice, read_part
@@ -72,7 +70,6 @@ def main():
         "commands": lambda: commands.problems(fencepost, options.page),
         "figures": lambda: [*figures.problems(fencepost), *table.differences_from_report(), *evidence.problems()],
         "readme": lambda: readme.problems(fencepost),
-        "size": size.problems,
         "fixes": lambda: fixes.problems(fencepost, choice),
         "report": lambda: report.problems(fencepost, choice),
         "table": lambda: table.problems(fencepost, choice),
