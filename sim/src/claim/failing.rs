@@ -15,7 +15,9 @@ use crate::judge::ViolationKind;
 use crate::report::html::Shown;
 use crate::scenario::{Outcome, Scenario};
 use fencepost_report::html;
+use fencepost_scenario::shell;
 use fencepost_scenario::shrink::{Shrink, Shrunk};
+use xxhash_rust::xxh3::xxh3_64;
 
 /// How a claim has come to a run.
 #[derive(Clone, Copy, Debug)]
@@ -80,17 +82,7 @@ pub fn explain(
     if saved.is_ok() {
         page += "diagram: beside that page, as .svg, and as .md for GitHub\n";
     }
-    format!("{}\n{}\n{page}", in_rust(explained(scenario, outcome, kind)), replay(origin))
-}
-
-/// Replaces the settings of the command line in an explanation by the calls of a test.
-fn in_rust(explanation: String) -> String {
-    const CALLS: [(&str, &str); 3] = [
-        ("shop.token_from=store", "`with_token(TokenFrom::Store)`"),
-        ("shop.fencing=reads-and-writes", "`with_token(TokenFrom::Lock)`"),
-        ("lock.stock_in=redis-and-store", "`with_stock_in(StockPlace::RedisAndStore)`"),
-    ];
-    CALLS.iter().fold(explanation, |text, (setting, call)| text.replace(setting, call))
+    format!("{}\n{}\n{page}", explained(scenario, outcome, kind), replay(origin))
 }
 
 /// Describes the smallest scenario with the same violation. The test itself cannot run that scenario, so the function
@@ -128,7 +120,7 @@ fn look_at(page: Result<PathBuf, String>) -> String {
 fn run_again(scenario: &Scenario, file: &Path) -> String {
     let file = file.display();
     match scenario.has_own_code() {
-        false => format!("smallest: fencepost run {file}\n"),
+        false => format!("smallest: fencepost run {}\n", shell::quote(&file.to_string())),
         true => {
             format!("smallest: {file} (read it with Scenario::read_toml, which adds your code)\n")
         }
@@ -145,12 +137,21 @@ fn save(
 ) -> Result<PathBuf, String> {
     let target = running.target_folder().ok_or("cannot find cargo's target folder")?;
     let folder = target.join("fencepost");
-    let name = slug(&format!("{} {}", running.name(), scenario.title));
-    let path = folder.join(format!("{name}-{}.{kind}", slug(&origin.in_words())));
+    let path = folder.join(format!("{}.{kind}", file_stem(running, scenario, origin)));
     fs::create_dir_all(&folder)
         .and_then(|()| fs::write(&path, text))
         .map_err(|error| format!("{}: {error}", path.display()))?;
     Ok(path)
+}
+
+/// The words of a file name are shortened and only ASCII, so a hash keeps the files of two tests apart.
+pub(super) fn file_stem(running: &Running, scenario: &Scenario, origin: Origin) -> String {
+    // A test on a thread of its own has no name, so its scenario has to tell it from the others.
+    let unnamed = running.vagueness().map(|_| scenario.to_toml()).unwrap_or_default();
+    let identity = format!("{}\n{}\n{unnamed}", running.identity(), scenario.title);
+    let hash = xxh3_64(identity.as_bytes()) >> 24;
+    let name = slug(&format!("{} {}", running.name(), scenario.title));
+    format!("{name}-{hash:010x}-{}", slug(&origin.in_words()))
 }
 
 /// Converts a title to a file name.
@@ -158,7 +159,10 @@ fn slug(title: &str) -> String {
     let words = title.split(|letter: char| !letter.is_ascii_alphanumeric());
     let words: Vec<String> =
         words.filter(|word| !word.is_empty()).map(str::to_ascii_lowercase).take(24).collect();
-    if words.is_empty() { "run".to_owned() } else { words.join("-") }
+    let mut slug = if words.is_empty() { "run".to_owned() } else { words.join("-") };
+    // File systems allow 255 bytes.
+    slug.truncate(180);
+    slug
 }
 
 #[cfg(test)]

@@ -164,7 +164,15 @@ impl Running {
         self.target_folder.as_deref()
     }
 
-    /// Returns a name that is unique among all tests of all packages.
+    /// Returns a text that differs between any two tests that have a name, and between any two examples in the docs.
+    pub fn identity(&self) -> String {
+        // rustdoc builds each example in a folder of its own.
+        let program = self.test.is_none().then_some(&self.program);
+        let Self { package, target, crate_name, test, .. } = self;
+        format!("{package:?} {target:?} {crate_name} {test:?} {program:?}")
+    }
+
+    /// Returns the package, the target and the test, for a reader.
     pub fn name(&self) -> String {
         let package = self.package.as_deref().unwrap_or_default();
         let test = self.test.as_deref().unwrap_or_default();

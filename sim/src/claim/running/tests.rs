@@ -132,6 +132,23 @@ fn two_tests_of_one_name_are_two() {
 }
 
 #[test]
+fn no_two_tests_share_a_file() {
+    use crate::claim::failing::{Origin, file_stem};
+    use crate::scenario::Scenario;
+
+    let stem = |name, scenario: &Scenario| {
+        file_stem(&running(PROGRAM, name, &[], &CARGO), scenario, Origin::Seed(1))
+    };
+    let (sale, long) = (Scenario::default(), |end: &str| "longword_".repeat(40) + end);
+    let names = ["超卖", "重复下单", "a_b::c", "a::b_c", &long("one"), &long("two")];
+    let stems = std::collections::BTreeSet::from(names.map(|name| stem(Some(name), &sale)));
+    assert_eq!(stems.len(), names.len());
+    assert!(stems.iter().all(|stem| stem.len() < 240));
+    // These run on threads without a name.
+    assert_ne!(stem(None, &sale), stem(None, &sale.clone().with_buyers(5)));
+}
+
+#[test]
 fn the_one_that_runs_here_is_told() {
     let command = Running::here().replay(3);
     let test = "claim::running::tests::the_one_that_runs_here_is_told";
