@@ -184,6 +184,9 @@ const fn advice(reason: Untested, is_own_sale: bool) -> Option<&'static str> {
             "A correct shop would go on selling. `must_never(StuckLock)` or `must_never(NoProgress)` shows why this one stops"
         }
         Untested::NoLaterSale => "Give the run a longer `duration`",
+        Untested::MemoryNeverFull => {
+            "Fill a small memory with `Scenario::load`, use `search`, or set the policy `noeviction`"
+        }
         _ => return None,
     })
 }

@@ -62,6 +62,7 @@ pub fn ending(report: &HuntReport, accept: Option<Accepted>) -> Ending {
     }
     match accept {
         Some(Accepted::Overlaps) => Ending::of(report.level(), is_accepted(report), true),
+        None if report.is_as_expected() && report.untested_setting().is_some() => Ending::NotJudged,
         None => Ending::of(report.level(), report.is_as_expected(), report.shows_no_forbidden()),
     }
 }

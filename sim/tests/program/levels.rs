@@ -179,7 +179,8 @@ fn merged_shards_have_the_level_and_the_warnings_of_the_whole_hunt() {
         "--format",
         "json",
     ]);
-    assert_eq!(result(&merged), ("overlaps".to_owned(), 0));
+    // The setting without an effect keeps the overlaps from passing.
+    assert_eq!(result(&merged), ("overlaps".to_owned(), 4));
     let (merged, whole) = (json(&merged), json(&line(&format!("{hunt} --format json"))));
     assert_eq!(merged["warnings"][0], "check_role: has no effect without Sentinels");
     assert_eq!(merged["evidence"], whole["evidence"]);

@@ -70,3 +70,10 @@ pub fn untested_by(scenario: &Scenario, outcome: &Outcome) -> Option<Untested> {
     let evidence = Evidence::of(&outcome.verdict.books, scenario.gap(outcome, question).as_ref());
     evidence.judge(!outcome.verdict.violations.is_empty()).untested()
 }
+
+/// Returns why a run with only the expected overlaps is no pass. Such a scenario tests that nothing worse happens.
+pub fn untested_setting(scenario: &Scenario, outcome: &Outcome) -> Option<Untested> {
+    let verdict = &outcome.verdict;
+    let passes = Level::of(verdict.kinds()) == Level::Overlaps && scenario.is_met_by(verdict);
+    passes.then(|| scenario.untested_setting(outcome)).flatten()
+}

@@ -1,6 +1,6 @@
 //! The case `eviction` of `check`.
 
-use fencepost_product::{Need, Row};
+use fencepost_product::{Group, Need, Row};
 
 use crate::model::server::{MaxmemoryPolicy, RedisSettings};
 
@@ -21,7 +21,9 @@ const SETTINGS: &[&str] = &[
     "backend.masters=1",
 ];
 
+/// A cache is full in normal operation, so `--assume everyday` must not leave this case out.
 const EVICTION: Row = Row {
+    group: Group::Everyday,
     settings: SETTINGS.split_at(SETTINGS.len() - 1).0,
     detail: "the memory is full",
     ..Row::named("eviction", "a full memory")

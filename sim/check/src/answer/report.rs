@@ -175,6 +175,9 @@ pub struct LockReport {
     /// Where the check assumes the data, if the lock's servers could keep it.
     #[serde(skip)]
     pub(crate) data: Option<&'static str>,
+    /// What the user's eviction policy can evict, unless the user's limits exclude that.
+    #[serde(skip)]
+    pub(crate) evictable: Option<&'static str>,
     /// The release of the real library that has run on such servers, for a comparison with the model. `None` if the
     /// model only follows the library's source.
     pub run_version: Option<String>,

@@ -12,7 +12,7 @@ use fencepost_faults::toml::{Row, parse_duration};
 use fencepost_product::Warning;
 use fencepost_scenario::scenario::{Backend, InvalidScenario, Located, Recipe, Scenario, Shop};
 use fencepost_scenario::setting::{Setting, SettingError};
-use fencepost_timeline::words::in_shell;
+use fencepost_scenario::shell;
 use toml_edit::DocumentMut;
 
 use self::catalogue::UsedFor;
@@ -281,7 +281,7 @@ impl Question {
             backend: as_is.backend,
             settings: settings.to_vec(),
         };
-        let asked = format!("{}{}", in_shell(name), shown(settings));
+        let asked = format!("{}{}", shell::quote(name), shown(settings));
         Ok(Self { has_faults, ..Self::new(None, origin, asked)? })
     }
 
@@ -344,6 +344,11 @@ impl Question {
         again(origin)
     }
 
+    /// Whether a setting has replaced the lock by a recipe without one.
+    pub(crate) fn has_dropped_lock(&self) -> bool {
+        self.origin.recipe.is_lock() && !self.scenario.lock.is_lock()
+    }
+
     /// Returns the longest time under the lock that the user has set.
     pub(crate) fn hold(&self) -> Option<Duration> {
         busy_hold(&self.scenario, self.has_own_work)
@@ -384,7 +389,7 @@ impl Question {
 
 /// The settings as arguments of a command.
 pub fn shown(settings: &[String]) -> String {
-    settings.iter().map(|setting| format!(" --set {}", in_shell(setting))).collect()
+    settings.iter().map(|setting| format!(" {}", shell::set_option(setting))).collect()
 }
 
 /// Refuses what no check can run.

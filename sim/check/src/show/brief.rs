@@ -77,7 +77,10 @@ pub fn remarks(report: &CheckReport) -> Vec<String> {
 /// Says why the real lock may be worse than its level.
 fn doubt(report: &CheckReport) -> Option<String> {
     if !report.is_all_judged() && report.level != Level::NotJudged {
-        return Some("Some faults were not judged. --full names them.".to_owned());
+        return Some(match &report.failure {
+            Some(why) => format!("The result is incomplete: {why}."),
+            None => "Some faults were not judged. --full names them.".to_owned(),
+        });
     }
     rows::evidence(&report.lock).filter(|_| report.passes() && report.lock.run_version.is_none())
 }

@@ -79,7 +79,15 @@ pub fn assumptions(report: &CheckReport) -> String {
         format!("your work under the lock takes {holds}")
     };
     let data = lock.data.map(|it| format!(" It assumes that you write your data {it}."));
-    format!("{lease}The check assumes that {work}.{each}{}", data.unwrap_or_default())
+    let more: String = data.into_iter().chain(eviction(lock).map(|it| format!(" {it}"))).collect();
+    format!("{lease}The check assumes that {work}.{each}{more}")
+}
+
+/// Names the risk of the user's eviction policy, which the one cause of a group can hide.
+pub fn eviction(lock: &LockReport) -> Option<String> {
+    lock.evictable.map(|keys| {
+        format!("Your `maxmemory-policy` can evict {keys}. That counts, unless you assume `eviction=never`.")
+    })
 }
 
 /// Says how far the model was compared with the real library. `None` if the lock is no library.

@@ -38,10 +38,9 @@ pub fn choice_text(choice: &Choice, options: &TextOptions<'_>) -> String {
         text::table(screen, &COLUMNS, all().map(row).collect())?;
         paragraph(screen, DIM, LEGEND)?;
         for (name, check) in all() {
-            check
-                .warnings
-                .iter()
-                .try_for_each(|it| paragraph(screen, DIM, &format!("warning: {name}: {it}")))?;
+            let warnings = check.warnings.iter().map(|it| format!("warning: {name}: {it}"));
+            let eviction = rows::eviction(&check.lock).map(|it| format!("{name}: {it}"));
+            warnings.chain(eviction).try_for_each(|it| paragraph(screen, DIM, &it))?;
         }
         paragraph(
             screen,

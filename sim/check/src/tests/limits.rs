@@ -265,3 +265,50 @@ fn a_list_that_lets_no_server_die_rules_out_a_server_that_stays_down() {
         assert_eq!(assumed.never.contains("server-down"), is_out, "{list}");
     }
 }
+
+fn brief(report: &CheckReport) -> String {
+    brief_text(report, &TextOptions::default()).split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn an_eviction_policy_counts_under_any_limits_until_the_user_excludes_it() {
+    const NAMED: &str = "Your `maxmemory-policy` can evict the lock.";
+    let settings = "timeout=30 work=100ms backend.maxmemory_policy=allkeys-lru";
+    for assumed in ["everyday", "pause=1s,cut=1s,clock=1s,late-write=1s,outages=never"] {
+        let report = answered("redis-py", "redis", settings, assumed);
+        assert_eq!(report.level, Level::LosesData);
+        assert!(brief(&report).contains(NAMED), "{}", brief(&report));
+    }
+    let excluded = answered("redis-py", "redis", settings, "everyday,eviction=never");
+    assert!(excluded.passes() && !brief(&excluded).contains("evict"), "{}", brief(&excluded));
+}
+
+#[test]
+fn the_limits_of_a_group_do_not_exclude_eviction() {
+    for limits in ["everyday", "outages=never", "long-delays=never"] {
+        assert!(!limits.parse::<Assumed>().unwrap().never.contains("eviction"), "{limits}");
+    }
+}
+
+#[test]
+fn a_setting_without_an_effect_passes_no_lock() {
+    let passes = |lock, on, settings: &str, level| {
+        let check = check_of(lock, on, settings, "").accept_overlaps(true);
+        check.report(Findings::default(), level).passes()
+    };
+    for level in [Level::Holds, Level::Overlaps] {
+        assert!(passes("set-nx", "redis", "", level));
+        assert!(!passes("set-nx", "redis", "check_role=true", level));
+        // The servers are unused on purpose only if a fix has dropped their lock.
+        assert!(passes("set-nx", "sentinel", "lock={recipe='conditional-update'}", level));
+        assert!(!passes("conditional-update", "sentinel", "", level));
+    }
+}
+
+#[test]
+fn no_library_has_a_default_without_an_effect() {
+    for question in known_locks().iter().flat_map(questions) {
+        assert!(!Check::new(question.clone()).has_ineffective_setting(), "{}", question.name());
+    }
+}

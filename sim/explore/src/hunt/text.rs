@@ -238,7 +238,9 @@ impl HuntReport {
             }
             Some((evidence, _)) if self.failed_seeds == 0 => {
                 let checker = words::checker_of(evidence.is_fenced_by_redis);
-                format!("{}; {found}", good_news(evidence.fenced_off, checker))
+                let doubt = self.untested_setting().map(|why| why.in_words().to_owned());
+                let news = doubt.unwrap_or_else(|| good_news(evidence.fenced_off, checker));
+                format!("{news}; {found}")
             }
             _ => found.to_owned(),
         }

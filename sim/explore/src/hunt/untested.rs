@@ -2,6 +2,7 @@
 
 use fencepost_scenario::evidence::Evidence;
 pub use fencepost_scenario::evidence::Untested;
+use fencepost_world::judge::Level;
 
 use super::report::HuntReport;
 
@@ -25,6 +26,16 @@ impl HuntReport {
             Evidence { untested: Some(Untested::SalesNotCounted), ..Evidence::default() };
         let judgement = self.evidence.unwrap_or(uncounted).judge(self.has_findings());
         judgement.untested().filter(|_| self.seeds > 0)
+    }
+
+    /// Returns why a hunt that has found only overlaps has not tested each setting of its scenario.
+    pub fn untested_setting(&self) -> Option<Untested> {
+        let is_never_full = self.evidence?.untested == Some(Untested::MemoryNeverFull);
+        let reason = match self.warnings.is_empty() {
+            true => is_never_full.then_some(Untested::MemoryNeverFull),
+            false => Some(Untested::IneffectiveSetting),
+        };
+        reason.filter(|_| self.level() == Level::Overlaps)
     }
 }
 

@@ -32,6 +32,10 @@ pub enum Untested {
     CannotShow,
     /// Redis has the stock, and the run ends before a sale could show that it has lost a write.
     NoLaterSale,
+    /// The eviction policy can evict the lock or the stock, but Redis evicted no key.
+    MemoryNeverFull,
+    /// The scenario has a setting without an effect, so the runs have not tested what it says.
+    IneffectiveSetting,
 }
 
 impl Untested {
@@ -51,6 +55,10 @@ impl Untested {
             Self::NoRival => "Raise `shop.buyers`, or lower `shop.rivals_after`.",
             Self::TooShort | Self::NoLaterSale | Self::CannotShow => "Raise `duration`.",
             Self::UnusedServers => "Choose a lock on these servers, or set `lock.stock_in`.",
+            Self::MemoryNeverFull => {
+                "Fill the memory with [load] and a small `backend.maxmemory`, or set `backend.maxmemory_policy` to `noeviction`."
+            }
+            Self::IneffectiveSetting => "Change or remove each setting that a warning names.",
             Self::SalesNotCounted => "An older fencepost wrote it. Run the hunt again.",
             Self::Blocked => {
                 "Give each fault an end and raise `duration`, or set `judge.max_wait`."
@@ -73,6 +81,8 @@ impl Untested {
             Self::NotSelling => "the shop did not sell both before and after the faults",
             Self::CannotShow => "no run could have shown it",
             Self::NoLaterSale => "the run ends before a sale could show a lost write",
+            Self::MemoryNeverFull => "Redis may evict keys, and its memory was never full",
+            Self::IneffectiveSetting => "a setting has no effect or cannot work",
             Self::UnusedServers => "no buyer uses the servers that the faults hit",
         }
     }

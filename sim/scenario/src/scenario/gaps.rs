@@ -34,10 +34,11 @@ impl Scenario {
     /// Returns why a run of this scenario, or of a variation of it, could not have answered a question.
     #[doc(hidden)]
     pub fn gap(&self, outcome: &Outcome, question: Question) -> Option<Gap> {
-        if self.is_own_sale() {
-            return self.sale_was_tested(outcome, question).err();
-        }
         let (history, books) = (&outcome.run.history, &outcome.verdict.books);
+        let of_settings = || self.settings_were_tested(history, question);
+        if self.is_own_sale() {
+            return self.sale_was_tested(outcome, question).and_then(|()| of_settings()).err();
+        }
         let rules = || {
             self.hides_no_oversale(outcome, question)?;
             self.has_sold(history, books, question)?;
@@ -50,9 +51,29 @@ impl Scenario {
             }
             self.went_on_selling(outcome, question)?;
             self.was_long_enough(outcome, question)?;
-            has_subject(history, question)
+            has_subject(history, question)?;
+            of_settings()
         };
         rules().err()
+    }
+
+    /// Returns why a run has not tested each setting of the scenario.
+    #[doc(hidden)]
+    pub fn untested_setting(&self, outcome: &Outcome) -> Option<Untested> {
+        let rule = self.settings_were_tested(&outcome.run.history, Question::Anything);
+        rule.err().map(|gap| gap.reason)
+    }
+
+    fn settings_were_tested(&self, history: &History, question: Question) -> Rule {
+        // An assertion reports these settings itself, each by its name.
+        let is_assertion = matches!(question, Question::About(_));
+        require(is_assertion || self.warnings().is_empty(), Untested::IneffectiveSetting)?;
+        let has_limit = self.redis_settings().is_some_and(|redis| redis.maxmemory_bytes > 0);
+        let has_evicted = || history.notes().any(|it| matches!(it.2, Note::KeyEvicted { .. }));
+        require(
+            !has_limit || self.evictable().is_none() || has_evicted(),
+            Untested::MemoryNeverFull,
+        )
     }
 
     /// The same for a run of a search, which chooses the faults and the duration itself.

@@ -5,6 +5,7 @@ mod build;
 mod diagnostic;
 mod duration;
 mod endless;
+mod eviction;
 mod expectation;
 mod faults;
 mod file;

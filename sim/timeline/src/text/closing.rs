@@ -140,7 +140,8 @@ fn result<W: Write>(
         Some(kinds) => format!(", but expected: {}", words::kinds(kinds)),
     };
     let idle = if is_expected { idle_faults(scenario, outcome) } else { None };
-    let remark = match crate::evidence::untested_by(scenario, outcome) {
+    let untested = crate::evidence::untested_by(scenario, outcome);
+    let remark = match untested.or_else(|| crate::evidence::untested_setting(scenario, outcome)) {
         None | Some(Untested::NoFaultFired | Untested::FaultNeverFired) if idle.is_some() => idle,
         untested => untested.map(|untested| why_untested(scenario, untested)),
     };
