@@ -100,10 +100,14 @@ faults = [
 #[test]
 fn the_line_about_the_token_comes_from_a_run() {
     let sale = of_corpus("paused-holder");
-    says(&sale, sale.seed, &["this seed oversells nothing: the store refuses 1 request."]);
+    says(&sale, sale.seed, &["this seed loses no data: the store refuses 1 request."]);
     let sale =
         of_corpus("retried-order").but(|s| s.shop.fencing = fencepost::scenario::Fencing::Off);
-    says(&sale, sale.seed, &["this seed still oversells 1 item."]);
+    says(
+        &sale,
+        sale.seed,
+        &["token from the store and an id for each order, this seed loses no data"],
+    );
 }
 
 #[test]
@@ -112,7 +116,7 @@ fn further_runs_that_would_be_too_long_are_skipped_and_named() {
     let mut outcome = sale.run(sale.seed).unwrap();
     outcome.run.events = 3_000_001;
     let text = in_one_line(&report::explain(&sale, &outcome));
-    assert!(text.contains("token Not tried: the further runs would have more than"), "{text}");
+    assert!(text.contains("advice This seed has not run with a fencing token from the store: the further runs would have more than"), "{text}");
     assert!(text.contains("faults The seed has not run without 1 of its 2 faults"), "{text}");
 }
 

@@ -1,5 +1,6 @@
 //! What fencepost claims, told as tests: a module for each subject. `cargo test --test claims laws::` runs one of them.
 
+mod advice;
 mod anytime;
 mod causes;
 mod consul;
@@ -61,6 +62,7 @@ mod shrink;
 mod shrunk_files;
 mod store_token;
 mod story_gaps;
+mod strict_fencing;
 mod systems;
 mod timings;
 mod trace;

@@ -105,7 +105,9 @@ fn a_buyer_under_a_lock_reloads_too() {
 
 #[test]
 fn a_run_that_ends_before_the_reload_is_not_judged() {
-    let fixed = without_persistence().with_deciding_store();
+    let fixed = without_persistence()
+        .with_stock_in(StockPlace::RedisAndStore)
+        .with_reload(Reload::WhenSoldOut);
     let verdict = asked(fixed.but(|s| s.duration = Duration::from_millis(3_500))).verdict;
     assert_eq!((verdict.books.remaining, verdict.books.missing()), (5, 0));
     assert_eq!(verdict.violations, []);

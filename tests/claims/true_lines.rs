@@ -612,7 +612,7 @@ fn an_order_that_is_recorded_twice_comes_from_a_retry() {
         ),
         &[
             "buyer-3 sent the same order again, because a message delay",
-            "but takes an order twice",
+            "and an id for each order, this seed loses no data",
             "!buyer-1",
         ],
     );
@@ -669,7 +669,9 @@ fn a_page_blames_no_needless_fault_and_finds_a_defence_of_two_settings() {
     let (headline, rest) = page.split_once("</h1>").expect("a headline");
     let (_, headline) = headline.rsplit_once("<h1").expect("a headline");
     assert!(headline.contains("failover") && !headline.contains("store"), "{headline}");
-    assert!(rest.contains("decides each sale, and an id for each order <code>"));
+    assert!(
+        rest.contains("decides each sale, a reload of the stock, and an id for each order <code>")
+    );
     assert!(!rest.contains("read: answer"));
 }
 

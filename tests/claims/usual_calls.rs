@@ -123,7 +123,7 @@ fn a_failure_names_the_lock_under_test_and_advises_in_rust() {
     let message = failure(|| sale.sweep(0..1).must_never(Oversell));
     assert!(message.contains("seed 0 of \"set-nx-plain-del on one Redis\" shows it"), "{message}");
     assert!(
-        message.contains("`with_token(TokenFrom::Store)`") && !message.contains("shop."),
+        message.contains(".with_token(TokenFrom::Store)") && !message.contains("shop."),
         "{message}"
     );
 }

@@ -18,6 +18,7 @@ use fencepost_core::lean::Order as _;
 use fencepost_explore::compare::{crash_cost, load_cost};
 use fencepost_explore::hunt::{HuntError, HuntReport, Series};
 use fencepost_product::Warning;
+use fencepost_scenario::evidence::Untested;
 use fencepost_scenario::scenario::{Backend, Failure, Scenario};
 use fencepost_search::Depth;
 use fencepost_world::judge::Level;
@@ -29,7 +30,7 @@ use self::answer::groups;
 pub use self::answer::report::{
     Base, CheckReport, Cost, CureReport, GroupReport, LockReport, Tried,
 };
-use self::fix::cure::{Cure, cures};
+use self::fix::cure::{Cure, UNUSED_SERVERS, cures};
 use self::fix::recommend::MOST_WHOLE_SEARCHES;
 pub use self::fix::recommend::Recommendation;
 pub use self::question::assume::Assumed;
@@ -249,6 +250,10 @@ impl Check {
                 "the check tries its own, and not those of the file; --assume sets their limits",
             )
         });
+        // The runs say nothing about a setting without an effect, so they cannot pass the lock.
+        let ineffective = (level <= Level::Overlaps && self.has_ineffective_setting())
+            .then(|| Untested::IneffectiveSetting.in_words().to_owned());
+        let level = if ineffective.is_some() { level.max(Level::NotJudged) } else { level };
         CheckReport {
             lock: self.lock(&found),
             servers: scenario.backend.as_ref().map_or("none", Backend::as_str),
@@ -278,7 +283,7 @@ impl Check {
             kinds: found.kinds,
             protection: found.protection,
             missing: found.missing,
-            failure: found.failure,
+            failure: found.failure.or(ineffective),
             worst: None,
             troubles: Vec::new(),
             cures: Vec::new(),
@@ -287,6 +292,12 @@ impl Check {
             seeds: self.rate_seeds(),
             elapsed_ms: 0,
         }
+    }
+
+    fn has_ineffective_setting(&self) -> bool {
+        // A fix that drops the lock leaves its servers unused on purpose.
+        let is_meant = |it: &Warning| it.key == UNUSED_SERVERS && self.question.has_dropped_lock();
+        !warnings(&self.question.scenario).iter().all(is_meant)
     }
 
     /// Adds the recommendation and the costs to a report. [`Check::run`] leaves the recommendation out, because it takes a
@@ -348,9 +359,9 @@ impl Check {
         report.over_budget.extend((!untried.is_empty()).then(|| budget::untried(&untried)));
         let mut series = Series::new(self.rate_seeds(), Some(threads(self.jobs)), progress);
         let mut ranked = Vec::new();
-        for (Cure { change, is_own, settings, catch, code, question, .. }, found) in
-            cures.into_iter().zip(all)
-        {
+        for (cure, found) in cures.into_iter().zip(all) {
+            let (settings, catch) = (cure.fix.settings(), cure.whole_catch());
+            let Cure { change, is_own, code, question, .. } = cure;
             let mixed = if self.has_rates {
                 measure(&mut series, Trouble::Mixed, &question)?
             } else {
@@ -430,6 +441,7 @@ impl Check {
                 && scenario.has_one_redis_master()
                 && scenario.redis_stock().is_none(),
             data: self.question.place_of_data(),
+            evictable: scenario.evictable().filter(|_| !self.assumed.never.contains("eviction")),
             run_version: self.question.run_version().map(str::to_owned),
             partly_run: known.and_then(|lock| lock.partly_run.clone()),
             differs: self.question.differences(),
@@ -455,6 +467,7 @@ fn warnings(scenario: &Scenario) -> Vec<Warning> {
     let mut warnings = scenario.warnings();
     // The case `eviction` sets a limit for the memory itself.
     warnings.retain(|warning| warning.key != "maxmemory_policy");
+    warnings.retain(|warning| warning.key != "maxmemory_samples" || scenario.evictable().is_none());
     // The catalogue sets the unit for a lease that the user may add.
     warnings.retain(|warning| warning.key != "lease_unit" || !scenario.lock.is_renewed());
     // And it says what Rails does with a stock that the user may move into the database.

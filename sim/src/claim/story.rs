@@ -23,5 +23,5 @@ pub fn with_title(scenario: &Scenario, outcome: &Outcome, kind: Option<Violation
 
 /// Returns the same steps with their requests and replies, and the cause.
 pub fn explained(scenario: &Scenario, outcome: &Outcome, kind: Option<ViolationKind>) -> String {
-    Explanation::of(scenario, &about(outcome, kind)).text()
+    Explanation::of(scenario, &about(outcome, kind)).for_rust().text()
 }

@@ -10,7 +10,7 @@ use fencepost_report::html::{Beside, Diagram, Shown};
 use fencepost_scenario::corpus::{self, Known};
 use fencepost_scenario::determinism::{self, NotTheSame};
 use fencepost_scenario::scenario::{Failure, Outcome, Scenario};
-use fencepost_timeline::evidence::level_of;
+use fencepost_timeline::evidence::{level_of, untested_setting};
 use fencepost_world::history::RecordId;
 use fencepost_world::{LimitReached, RunError};
 
@@ -69,6 +69,9 @@ pub fn main(arguments: &RunArguments) -> Result<Ending, Failed> {
         None => output::to_stdout(|out| write(out, output::wants_colour(&io::stdout())))?,
     }
     let (level, verdict) = (level_of(&scenario, &outcome), &outcome.verdict);
+    if untested_setting(&scenario, &outcome).is_some() {
+        return Ok(Ending::NotJudged);
+    }
     Ok(Ending::of(level, scenario.is_met_by(verdict), scenario.cannot_show(verdict).is_some()))
 }
 
@@ -78,9 +81,13 @@ fn cure(arguments: &RunArguments, scenario: &Scenario) -> Option<String> {
     let known = corpus::find(arguments.scenario.file_stem()?.to_str()?);
     let name = known.filter(|it| read(it).as_ref() == Some(scenario))?.name;
     let near = corpus::scenarios().iter().filter(|it| it.toml.contains(name));
+    // The corpus also shows tokens that survive only its own faults. They are no advice.
+    let adds_weak_token = |cure: &Scenario| {
+        cure.relies_on_repeatable_token() && !scenario.relies_on_repeatable_token()
+    };
     let cures = near
         .filter_map(|it| Some((it.name, read(it)?)))
-        .filter(|it| it.1.cures.iter().any(|it| it == name));
+        .filter(|it| it.1.cures.iter().any(|it| it == name) && !adds_weak_token(&it.1));
     Some(output::replay(cures.min_by_key(|it| !it.1.store_issues_tokens())?.0.as_ref()))
 }
 

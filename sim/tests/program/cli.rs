@@ -424,3 +424,12 @@ fn the_lines_that_scripts_read_are_the_same_under_the_steps_and_under_the_timeli
     assert!(!run(&["--set", "lock.ttl=9s"]).contains("fix       "));
     assert_eq!(fencepost(&["run", "race", "--full", "--format", "json"]).status.code(), Some(2));
 }
+
+#[test]
+fn a_run_names_no_fix_of_the_corpus_that_adds_a_token_which_can_repeat() {
+    let has_fix =
+        |name: &str| stdout(&line(&format!("run {name}"))).contains("\nfix       fencepost run");
+    assert!(!has_fix("mysql-failover"));
+    // This fix keeps the token that its failure has.
+    assert!(has_fix("retried-order") && has_fix("zookeeper-paused-holder"));
+}

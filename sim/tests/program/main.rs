@@ -3,6 +3,7 @@
 mod check;
 mod cli;
 mod compare;
+mod config_files;
 mod counterfactual;
 mod exhaust;
 mod gates;
@@ -31,6 +32,7 @@ mod try_plans;
 mod try_program;
 mod try_search;
 mod try_sqlite;
+mod untested_settings;
 mod virtual_time;
 mod waits;
 mod words;

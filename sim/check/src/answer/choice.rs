@@ -123,7 +123,7 @@ fn weakness(name: &str, check: &CheckReport) -> Option<String> {
     let cause = cause.map(|it| format!(": {it}")).unwrap_or_default();
     let fix = match &check.recommendation {
         Some(it) => {
-            let steps = Vec::from_iter(it.fixes.iter().map(|it| it.instruction.as_str()));
+            let steps = Vec::from_iter(it.parts.iter().map(|it| it.instruction.as_str()));
             let data = if it.level == Level::Overlaps { "loses no data, but " } else { "" };
             format!(
                 " The fix is to {}. Then it {data}{}.",

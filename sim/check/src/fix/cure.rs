@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use fencepost_explore::catalogue::{CureEntry, KnownLock, Need, catalogue};
 use fencepost_faults::show;
+use fencepost_scenario::fix::{Change, Fix};
 use fencepost_scenario::scenario::Recipe;
 
 use crate::question::Question;
@@ -17,14 +18,13 @@ use fencepost_subject::times;
 const USUAL_LEASE: Duration = Duration::from_secs(30);
 
 /// The key of the warning that a cure without a lock leaves the servers unused.
-const UNUSED_SERVERS: &str = "backend";
+pub const UNUSED_SERVERS: &str = "backend";
 
 /// A change of the lock, of its servers or of the store.
 #[derive(Clone, Debug)]
 pub struct Cure {
     pub change: String,
-    /// The change as an instruction.
-    pub fix: String,
+    pub instruction: String,
     pub is_own: bool,
     /// Whether it keeps the data right even with two holders.
     pub protects: bool,
@@ -32,7 +32,7 @@ pub struct Cure {
     pub repairs: bool,
     /// Whether it is enough without a change that protects the data, if it holds within the user's limits.
     pub is_small: bool,
-    pub settings: Vec<String>,
+    pub fix: Fix,
     pub catch: String,
     pub code: String,
     pub question: Question,
@@ -43,12 +43,22 @@ pub struct Cure {
 
 impl Cure {
     pub fn keys(&self) -> impl Iterator<Item = &str> {
-        self.settings.iter().filter_map(|it| it.split('=').next())
+        self.fix.changes().iter().map(Change::key)
     }
 
     pub fn adds_version(&self) -> bool {
-        self.keys().any(|key| key == "shop.token_from")
+        self.fix.changes().contains(&Change::VersionColumn)
             && self.question.scenario.store_has_version()
+    }
+
+    /// Returns what the user's database has to provide for this change.
+    pub fn requirement(&self) -> Option<&'static str> {
+        self.fix.requirement(&self.question.scenario)
+    }
+
+    /// Returns the catch with that requirement.
+    pub fn whole_catch(&self) -> String {
+        [self.catch.as_str()].into_iter().chain(self.requirement()).collect::<Vec<_>>().join(" ")
     }
 
     /// Whether the user needs another library, or no lock at all, although their lock is used rightly.
@@ -164,12 +174,12 @@ pub fn cures(question: &Question, assumed: &Assumed) -> Vec<Cure> {
         let is_granted = !is_other_lease || changed.granted_lease() == changed.lock.lease();
         (*changed != question.scenario && is_possible && is_granted).then(|| Cure {
             change: filled(&entry.change),
-            fix: filled(&entry.fix),
+            instruction: filled(&entry.fix),
             is_own: entry.is_own,
             protects: entry.protects && !lacks_token,
             repairs: entry.repairs,
             is_small: entry.is_small,
-            settings,
+            fix: Fix::from_settings(&settings),
             catch: entry.catch.clone(),
             code,
             number,

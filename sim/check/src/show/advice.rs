@@ -3,6 +3,7 @@
 use std::fmt;
 
 use anstyle::Style;
+use fencepost_scenario::fix::Syntax;
 use fencepost_timeline::paint::{PAGE_WIDTH, printable};
 use fencepost_world::judge::Level;
 use unicode_width::UnicodeWidthStr as _;
@@ -11,8 +12,7 @@ use super::effect::worse;
 use super::text::{Screen, TextOptions, painted, paragraph};
 use crate::answer::report::CheckReport;
 use crate::answer::sentences::in_words;
-use crate::fix::recommend::Fix;
-use crate::question::shown;
+use crate::fix::recommend::Part;
 
 const NO_LOCK: &str = "You need no lock if one statement can make the whole change: \
                        `UPDATE stock SET items = items - 1 WHERE id = :id AND items > 0`";
@@ -31,7 +31,7 @@ pub fn advice_text(report: &CheckReport, options: &TextOptions<'_>) -> String {
 
 /// Writes each change with its code, and then their result.
 pub fn write(screen: &mut Screen<'_>, report: &CheckReport) -> fmt::Result {
-    for (heading, Fix { code, catch, .. }) in fixes(report) {
+    for (heading, Part { code, catch, requirement, .. }) in fixes(report) {
         paragraph(screen, Style::new().bold(), &heading)?;
         let indent = if code.lines().all(|it| it.len() + 2 <= PAGE_WIDTH) { "  " } else { "" };
         for (number, line) in code.lines().enumerate() {
@@ -39,6 +39,7 @@ pub fn write(screen: &mut Screen<'_>, report: &CheckReport) -> fmt::Result {
             screen.plain(&format!("{}{indent}{line}\n", if begins_step { "\n" } else { "" }))?;
         }
         paragraph(screen, Style::new(), &format!("Note: {catch}"))?;
+        requirement.map_or(Ok(()), |line| screen.paragraph("", Style::new(), line))?;
     }
     closing(report).try_for_each(|it| paragraph(screen, Style::new(), &it))
 }
@@ -51,8 +52,8 @@ pub fn closing(report: &CheckReport) -> impl Iterator<Item = String> {
 }
 
 /// Returns the recommended changes, each with its heading.
-pub fn fixes(report: &CheckReport) -> impl Iterator<Item = (String, &Fix)> {
-    let all = report.recommendation.as_ref().map_or(&[][..], |it| &it.fixes);
+pub fn fixes(report: &CheckReport) -> impl Iterator<Item = (String, &Part)> {
+    let all = report.recommendation.as_ref().map_or(&[][..], |it| &it.parts);
     all.iter().zip(1..).map(move |(fix, number)| {
         let part =
             if all.len() > 1 { format!(", part {number} of {}", all.len()) } else { String::new() };
@@ -122,7 +123,9 @@ fn is_protected(report: &CheckReport) -> bool {
 pub fn passing(report: &CheckReport) -> Option<String> {
     let (after, settings) = match &report.recommendation {
         _ if report.passes() => return None,
-        Some(it) if !is_protected(report) => (&*it.after, shown(&it.settings)),
+        Some(it) if !is_protected(report) => {
+            (&*it.after, format!(" {}", it.fix.code(Syntax::Options)))
+        }
         _ => (report, String::new()),
     };
     match after.level {

@@ -68,6 +68,7 @@ pub fn page_body(
             p { b { (prose(&heading)) } }
             pre { code { (fix.code) } }
             p { (prose(&fix.catch)) }
+            @if let Some(line) = fix.requirement { p { (prose(line)) } }
         }
         @for line in advice::closing(report).chain(advice::side_remarks(report)) { p { (prose(&line)) } }
         h2 { "Margins" }

@@ -12,7 +12,7 @@ fn case_level(lock: &str, settings: &str, case: &str) -> Level {
 fn offered(lock: &str, settings: &str, change: &str) -> Option<String> {
     let all = cures(&question(lock, "", settings).unwrap(), &Assumed::default());
     let cure = all.into_iter().find(|cure| cure.change.starts_with(change))?;
-    Some(format!("{settings} {}", cure.settings.join(" ")))
+    Some(format!("{settings} {}", cure.fix.settings().join(" ")))
 }
 
 /// Asserts that a case has this level, and that the named change makes it hold.

@@ -67,6 +67,9 @@ pub struct RowReport {
     pub is_lock: bool,
     /// Whether grants carry increasing tokens.
     pub gives_tokens: bool,
+    /// Whether these tokens keep growing through a crash or a failover.
+    #[serde(skip)]
+    pub(super) has_durable_tokens: bool,
     /// Whether the stock is in the lock's own database.
     #[serde(skip)]
     pub(super) has_stock: bool,
@@ -129,6 +132,7 @@ impl RowReport {
             level: Level::NotJudged,
             is_lock: scenario.lock.is_lock(),
             gives_tokens: scenario.lock_gives_tokens(),
+            has_durable_tokens: scenario.has_durable_tokens(),
             has_stock: scenario.has_stock_in_database(),
             unjudged: Vec::new(),
             cells: Vec::new(),

@@ -1,10 +1,8 @@
 //! The second run on the page of a failure: the same seed with a fix.
 
-use fencepost_core::note::Note;
-use fencepost_core::shop::Fencing;
+use fencepost_scenario::fix::Syntax;
 use fencepost_scenario::scenario::{Outcome, Scenario};
-use fencepost_timeline::explain::Defence;
-use fencepost_world::judge::Level;
+use fencepost_timeline::explain::Advice;
 
 use crate::parting::Parting;
 
@@ -24,45 +22,20 @@ pub struct Beside {
 }
 
 impl Beside {
-    /// Returns the run under the same seed with a defence that works, or else with the lock's own token. A run without
-    /// a violation needs none, and a second run that fails in the same way would teach nothing.
+    /// Returns the same seed with the recommended fix, if that run shows the fix at work.
     pub fn of(scenario: &Scenario, outcome: &Outcome) -> Option<Self> {
-        if outcome.verdict.violations.is_empty() {
-            return None;
-        }
-        let level = |it: &Outcome| Level::of(it.verdict.kinds());
-        let second = defended(scenario, outcome).or_else(|| fenced(scenario, outcome));
-        second.filter(|it| level(&it.outcome) < level(outcome))
+        let Advice { fix, outcome: fixed, .. } = shown_fix(scenario, outcome)?;
+        Some(Self {
+            what: format!("with {}", fix.code(Syntax::Options)),
+            parting: Parting::of(&outcome.run.history, &fixed.run.history),
+            outcome: fixed,
+            notice: None,
+            replay: None,
+        })
     }
 }
 
-fn defended(scenario: &Scenario, outcome: &Outcome) -> Option<Beside> {
-    let Defence { setting, outcome: second, .. } = Defence::of(scenario, outcome).ok()?;
-    let parting = Parting::of(&outcome.run.history, &second.run.history);
-    Some(Beside {
-        outcome: second,
-        what: format!("with {setting}"),
-        notice: None,
-        parting,
-        replay: None,
-    })
-}
-
-/// The same run with fencing on reads and writes, where it is off and the lock has tokens to fence with.
-pub fn fenced(scenario: &Scenario, outcome: &Outcome) -> Option<Beside> {
-    let seed = outcome.run.seed;
-    // Somebody's own lock may say that it gives tokens, and give none: a store that checks refuses everything then.
-    let gives = |note: &Note| matches!(note, Note::Acquired { token: Some(_), .. });
-    let has_tokens = outcome.run.history.notes().any(|(_, _, note)| gives(note));
-    if scenario.fencing() != Fencing::Off || !has_tokens {
-        return None;
-    }
-    let changed = scenario.clone().but(|s| {
-        (s.shop.fencing, s.faults) = (Fencing::ReadsAndWrites, outcome.plan.clone());
-        s.random_faults = None;
-    });
-    let fenced = changed.run(seed).ok()?;
-    let parting = Parting::of(&outcome.run.history, &fenced.run.history);
-    let what = "with shop.fencing = \"reads-and-writes\"".to_owned();
-    Some(Beside { outcome: fenced, what, notice: None, parting, replay: None })
+/// A run that only takes another course with the fix would teach nothing.
+pub fn shown_fix(scenario: &Scenario, outcome: &Outcome) -> Option<Advice> {
+    Advice::of(scenario, outcome)?.ok().filter(|advice| advice.has_acted)
 }

@@ -41,9 +41,10 @@ mod spans;
 mod tests;
 
 use crate::web;
+use fencepost_scenario::fix::Syntax;
 use fencepost_scenario::scenario::{Outcome, Scenario};
 use fencepost_timeline::evidence::level_of;
-use fencepost_timeline::explain::{Defence, Explanation};
+use fencepost_timeline::explain::Explanation;
 use maud::{Markup, PreEscaped, html};
 
 pub use self::beside::Beside;
@@ -146,17 +147,19 @@ pub fn page(shown: &Shown<'_>) -> String {
     document(&format!("{} · {}", claim(shown.outcome), shown.scenario.title), &body)
 }
 
-/// Returns the diagram of a run with its cause. Below a failure stands the same seed with a defence that works.
+/// Returns the diagram of a run with its cause. Below a failure stands the same seed with the recommended fix.
 fn diagrams(scenario: &Scenario, outcome: &Outcome, explanation: &Explanation) -> Markup {
-    // The defences are settings of the built-in shop.
-    let has_failed = !outcome.verdict.violations.is_empty() && !scenario.is_own_sale();
     html! {
         figure class="steps-over-time" { (Diagram::explained(scenario, outcome, explanation).without_headline()) }
         @if let Some(why) = explanation.why() { p class="why" { b { "Why. " } (prose(&why)) } }
-        @match has_failed.then(|| Defence::of(scenario, outcome)) {
-            Some(Ok(it)) => {
-                h2 class="defence" { "The same seed with " (it.name) " " code { (it.setting) } }
-                figure class="steps-over-time" { (Diagram::of(&it.scenario, &it.outcome).markup()) }
+        @match explanation.advice() {
+            Some(Ok(advice)) => {
+                h2 class="defence" { "The same seed with " (advice.fix.name()) " " code { (advice.fix.code(Syntax::Options)) } }
+                @if advice.has_acted {
+                    figure class="steps-over-time" { (Diagram::of(&advice.scenario, &advice.outcome).markup()) }
+                }
+                p { (advice.sentence()) }
+                @if let Some(line) = advice.requirement() { p { (prose(line)) } }
             }
             Some(Err(why)) => p class="notice" { (why) },
             None => {}

@@ -11,7 +11,7 @@ use fencepost_redis::model::client::{ClientSettings, Discovery};
 use fencepost_redis::recipes::set_nx::ON_ONE_KEY;
 use fencepost_redis::stock::{self, StockSettings};
 
-use super::{Backend, Recipe, Reload, Scenario, StockPlace, TokenFrom};
+use super::{Backend, Fencing, Recipe, Reload, Scenario, StockPlace, TokenFrom};
 
 pub(super) const NEEDS_ONE_MASTER: &str = "it needs the backend `redis`, `redis-sentinel` or `redis-cluster`, and a lock on that Redis or none";
 
@@ -80,15 +80,6 @@ impl Scenario {
         self.but(|s| s.shop.lock_use.reload = reload)
     }
 
-    /// Returns the scenario with the whole fix for a stock in Redis: the store decides each sale, and buyers reload the key.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn with_deciding_store(self) -> Self {
-        // The orders stay in the one store.
-        let it = self.but(|s| s.shop.buyer.orders = Orders::default());
-        it.with_stock_in(StockPlace::RedisAndStore).with_reload(Reload::WhenSoldOut)
-    }
-
     /// Whether each order is one script in Redis, without a lock.
     #[doc(hidden)]
     pub fn is_script_in_redis(&self) -> bool {
@@ -153,6 +144,9 @@ impl Scenario {
             }
             () if lock_use.token_from != TokenFrom::Lock => {
                 "a token or a version of the store does not protect it, so `token_from` has to be `lock`"
+            }
+            () if self.shop.fencing == Fencing::Strict => {
+                "`strict` stands for SQL on a stock in the database, so `fencing` has to be another mode"
             }
             () if self.shop.buyer.orders == Orders::BeforeStock => {
                 "its buyers deduct first, so `orders` cannot be `before-stock`"

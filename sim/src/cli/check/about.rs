@@ -7,6 +7,7 @@ use fencepost_timeline::paint::{PAGE_WIDTH, wrap};
 
 use super::output;
 use fencepost_check::{Check, KnownLock, Question, known_locks};
+use fencepost_scenario::fix::NEEDS_SYNCHRONOUS_REPLICATION;
 use fencepost_scenario::scenario::{Backend, Recipe};
 
 /// Lists the known locks by language: all, or those that run on these servers.
@@ -73,6 +74,7 @@ pub fn about(question: &Question) -> String {
     for (change, code) in Check::new(question.clone()).cure_codes() {
         add(&format!("Fix: {change}"), &code.lines().map(str::to_owned).collect::<Vec<_>>());
     }
+    add("For each fix in SQL", &[NEEDS_SYNCHRONOUS_REPLICATION.to_owned()]);
     let scenario = question.scenario.to_toml();
     add("The model as a scenario", &scenario.lines().map(str::to_owned).collect::<Vec<_>>());
     text

@@ -8,18 +8,18 @@
 //! names        short names for random values    chain    from a violation back to its faults
 //! earlier      holders from before the story    lease    the part of that chain behind a lost grant
 //! redis_stock  what Redis does to a stock       blame    the faults that have held a client up
-//! page         writes it all                    reruns   the same seed with a token, and with fewer faults
-//! told         the steps for a diagram          defence  the same seed with a defence that works
+//! page         writes it all                    reruns   the same seed with fewer faults
+//! told         the steps for a diagram          advice   a sound fix, and the same seed with it
 //! violations   a ✖ for each reported kind       replicas why WAIT and the replicas did not save a write
 //! others       the faults behind the other ✖    failover the promotions between two masters
 //! needs        faults that no chain reaches     ensemble a lost connection, and a stale read
 //! sale/        all of this for a user's own sale
 //! ```
 
+mod advice;
 mod blame;
 mod calls;
 mod chain;
-mod defence;
 mod earlier;
 mod ensemble;
 mod exchanges;
@@ -47,9 +47,10 @@ use std::time::Duration;
 
 use fencepost_core::lean::Order as _;
 use fencepost_core::machine::NodeId;
+use fencepost_scenario::fix::Syntax;
 
+pub use self::advice::Advice;
 use self::chain::Chain;
-pub use self::defence::Defence;
 use self::exchanges::Exchanges;
 pub use self::exchanges::logged;
 use self::facts::Facts;
@@ -82,6 +83,8 @@ pub struct Explanation {
     effect: Option<String>,
     /// The paragraphs about further runs, each with its label.
     further: Vec<(&'static str, String)>,
+    advice: Option<Result<Advice, String>>,
+    syntax: Syntax,
     level: Level,
     /// The faults that `why` names, and those that only shift the timing.
     named: Vec<FaultId>,
@@ -118,7 +121,7 @@ struct Run<'r> {
 }
 
 impl Explanation {
-    /// Explains a run, and tries its seed with a token and with fewer faults.
+    /// Explains a run, and tries its seed with a fix and with fewer faults.
     pub fn of(scenario: &Scenario, outcome: &Outcome) -> Self {
         if outcome.run.history.is_own_sale() {
             return Self::of_sale(outcome);
@@ -129,12 +132,21 @@ impl Explanation {
         let lost_write = story.focus.lost_write.filter(|_| story.focus.violation.is_some());
         let no_token =
             lost_write.and_then(|it| redis_stock::why_no_token(&outcome.run.history, it));
-        let token = no_token.or_else(|| reruns.token());
-        let stock = reruns.store_decides();
+        let advice = reruns.advice();
         let mut it = Self::with(Some(reruns), scenario, outcome, story);
-        it.further.extend(token.map(|it| ("token", it)));
-        it.further.extend(stock.map(|it| ("stock", it)));
-        it
+        it.further.extend(no_token.map(|it| ("token", it)));
+        Self { advice, ..it }
+    }
+
+    /// Shows the fix as the calls of a test, and not as options of the command.
+    #[must_use]
+    pub fn for_rust(self) -> Self {
+        Self { syntax: Syntax::Rust, ..self }
+    }
+
+    /// See [`Advice::of`].
+    pub const fn advice(&self) -> Option<&Result<Advice, String>> {
+        self.advice.as_ref()
     }
 
     /// Returns each line with a request, and the record of its step or else of its arrival.
@@ -295,8 +307,20 @@ impl Explanation {
         let named = chain.links.iter().map(|it| it.fault).chain(unexplained);
         let named = Vec::from_iter(BTreeSet::from_iter(named));
         let needless = run.needless.clone();
-        let mut it =
-            Self { rows, told, cause, effect, further, level, named, timing, needless, needs };
+        let mut it = Self {
+            rows,
+            told,
+            cause,
+            effect,
+            further,
+            advice: None,
+            syntax: Syntax::default(),
+            level,
+            named,
+            timing,
+            needless,
+            needs,
+        };
         it.mark_violations(outcome, focus.violation, &|it| run.in_words(it));
         it
     }

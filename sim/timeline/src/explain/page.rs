@@ -70,9 +70,23 @@ impl Explanation {
         if let Some(why) = self.why() {
             painter.paragraph(&label("why"), Style::new(), &why)?;
         }
-        self.further
-            .iter()
-            .try_for_each(|(name, text)| painter.paragraph(&label(name), Style::new(), text))
+        for (name, text) in &self.further {
+            painter.paragraph(&label(name), Style::new(), text)?;
+        }
+        self.write_advice(painter)
+    }
+
+    fn write_advice(&self, painter: &mut Painter<'_, String>) -> fmt::Result {
+        match &self.advice {
+            None => Ok(()),
+            Some(Err(reason)) => painter.paragraph(&label("advice"), Style::new(), reason),
+            Some(Ok(advice)) => {
+                painter.paragraph(&label("advice"), Style::new(), &advice.sentence())?;
+                painter.command("", &format!("  {}", advice.fix.code(self.syntax)))?;
+                // Unwrapped, so that it stays one line.
+                advice.requirement().map_or(Ok(()), |line| painter.command("", line))
+            }
+        }
     }
 
     /// Writes only the steps, without the requests that an earlier run of the same lesson has shown.

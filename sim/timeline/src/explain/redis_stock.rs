@@ -9,11 +9,10 @@ use super::Run;
 use super::blame::{Link, Span};
 use super::chain::{Chain, longest};
 use super::exchanges::Exchange;
-use super::reruns::Reruns;
-use crate::judge::{Deduction, Level, Loss, LostWrite, Stop, ViolationKind};
+use crate::judge::{Deduction, Loss, LostWrite, Stop};
 use crate::scenario::{Recipe, Reload};
 use crate::story::focus::{reload_behind, sender};
-use crate::words::{count, list, stock};
+use crate::words::{list, stock};
 use crate::world::Role;
 use crate::world::history::{History, RecordId};
 
@@ -288,42 +287,4 @@ pub fn why_no_token(history: &History, lost: LostWrite) -> Option<String> {
              stock that {server} had."
         )
     })
-}
-
-impl Reruns<'_> {
-    /// Says what the seed does if the store decides each sale.
-    pub fn store_decides(&mut self) -> Option<String> {
-        let (stock, verdict) = (self.scenario.redis_stock()?, &self.outcome.verdict);
-        let is_oversold = !stock.is_filter && verdict.books.oversold() > 0;
-        let is_undersold =
-            verdict.books.missing() > 0 && Level::of(verdict.kinds()) == Level::GetsStuck;
-        let cured = self.scenario.clone().with_deciding_store();
-        if !is_oversold && !is_undersold || cured == *self.scenario {
-            return None;
-        }
-        let verdict = match self.run(cured) {
-            Ok(it) => it.verdict,
-            Err(reason) => return Some(format!("Not tried: {reason}.")),
-        };
-        let books = verdict.books;
-        let result = match books.redis?.turned_away {
-            _ if books.doubled > 0 && books.oversold() == 0 => {
-                super::reruns::ORDERS_TWICE.to_owned()
-            }
-            _ if verdict.first(ViolationKind::Oversell).is_some() => {
-                "still loses count of the stock".to_owned()
-            }
-            _ if Level::of(verdict.kinds()) == Level::GetsStuck => "still gets stuck".to_owned(),
-            orders if orders == 0 || !is_oversold => format!(
-                "oversells nothing: the store counts {} sold, of {}",
-                books.sold, books.initial
-            ),
-            orders => {
-                format!("oversells nothing: the store refuses {}", count(orders, "order", "orders"))
-            }
-        };
-        Some(format!(
-            "With lock.stock_in=redis-and-store and shop.reload=when-sold-out, this seed {result}."
-        ))
-    }
 }

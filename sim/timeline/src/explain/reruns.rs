@@ -1,22 +1,19 @@
-//! Runs the same seed again: with a fencing token, and without each of its faults.
+//! Runs the same seed again: with a fix, and without each of its faults.
 
 use std::time::Duration;
 
 use fencepost_core::lean::Order as _;
-use fencepost_core::shop::Fencing;
 use fencepost_scenario::story::Mechanism;
 
 use super::chain::Chain;
 use crate::judge::{Violation, ViolationKind};
-use crate::scenario::{Outcome, Scenario, TokenFrom};
-use crate::words::{count, list, struck_at};
+use crate::scenario::{Failure, Outcome, Scenario};
+use crate::words::{list, struck_at};
 use crate::world::history::FaultId;
-use crate::world::logging;
+use crate::world::{RunError, logging};
 
 /// The further runs of one report have at most this many events together, which take some seconds.
 pub const MOST_EVENTS: u64 = 3_000_000;
-
-pub const ORDERS_TWICE: &str = "oversells nothing, but takes an order twice (shop.order_id)";
 
 /// A violation of the same clients within this time is the same failure, if the first holder loses its lock in the same way.
 const SAME_TIME: Duration = Duration::from_secs(1);
@@ -46,44 +43,13 @@ impl Reruns<'_> {
         let (seed, has_own_code) = (self.outcome.run.seed, scenario.has_own_code());
         let run = || if has_own_code { scenario.run_until_panic(seed) } else { scenario.run(seed) };
         let outcome = logging::muted(true, run);
-        let used = outcome.as_ref().map_or(scenario.limits.events, |it| it.run.events);
+        let used = match &outcome {
+            Ok(outcome) => outcome.run.events,
+            Err(Failure::Run(RunError::Limit(_))) => scenario.limits.events,
+            Err(_) => 0,
+        };
         self.events_left = self.events_left.saturating_sub(used);
         outcome.map_err(|it| it.to_string())
-    }
-
-    /// Says what the seed does with a token, if it oversells without any.
-    pub fn token(&mut self) -> Option<String> {
-        if self.scenario.fencing() != Fencing::Off || self.outcome.verdict.books.oversold() == 0 {
-            return None;
-        }
-        // Only Redis can check a token for the stock that it keeps.
-        let (from, setting, keeper) =
-            match (self.scenario.redis_stock(), self.scenario.why_no_claims()) {
-                (Some(_), _) if !self.scenario.lock_gives_tokens() => return None,
-                (Some(_), _) => (TokenFrom::Lock, "shop.fencing=reads-and-writes", "Redis"),
-                (None, Some(reason)) => return Some(format!("Not tried: {reason}.")),
-                (None, None) => (TokenFrom::Store, "shop.token_from=store", "the store"),
-            };
-        let verdict = match self.run(self.scenario.clone().with_token(from)) {
-            Ok(it) => it.verdict,
-            Err(reason) => return Some(format!("Not tried: {reason}.")),
-        };
-        let (books, unjudged) = (verdict.books, verdict.why_unjudged(ViolationKind::Oversell));
-        let refused = count(books.fenced_off, "request", "requests");
-        let result = match (books.oversold(), unjudged) {
-            (pieces @ 1.., _) => format!("still oversells {}", count(pieces, "item", "items")),
-            _ if books.doubled > 0 && books.oversold() == 0 => ORDERS_TWICE.to_owned(),
-            _ if verdict.first(ViolationKind::Oversell).is_some() => {
-                "still loses count of the stock".to_owned()
-            }
-            _ if books.sold == 0 => format!("sells nothing, and {keeper} refuses {refused}"),
-            (_, Some(reason)) => format!("is not judged: {reason}"),
-            _ if books.fenced_off == 0 => {
-                "takes another course, which does not test the token".to_owned()
-            }
-            _ => format!("oversells nothing: {keeper} refuses {refused}"),
-        };
-        Some(format!("With {setting}, this seed {result}."))
     }
 
     /// Tries the seed without each of the faults that have struck, and returns those that the failure does not need.

@@ -17,6 +17,7 @@ mod second_choice;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use fencepost_scenario::fix::Fix;
 use fencepost_scenario::scenario::Scenario;
 use fencepost_search::table::{ALL_LIMITS, NO_FAULT};
 use fencepost_search::{Depth, Hint, Memory};
@@ -50,9 +51,11 @@ pub struct Recommendation {
     pub code: String,
     /// What the changes do not give, or what they take.
     pub catch: String,
+    #[serde(skip)]
+    pub(crate) fix: Fix,
     /// The changes one by one.
     #[serde(skip)]
-    pub(crate) fixes: Vec<Fix>,
+    pub(crate) parts: Vec<Part>,
     #[serde(skip)]
     pub(crate) replaces_lock: bool,
     /// Whether the whole search has given the level.
@@ -73,10 +76,11 @@ pub struct Recommendation {
 
 /// One change of a recommendation, as the answer shows it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Fix {
+pub struct Part {
     pub instruction: String,
     pub code: String,
     pub catch: String,
+    pub requirement: Option<&'static str>,
 }
 
 struct Candidate {
@@ -419,17 +423,20 @@ impl Check {
             Self { question: best.question.clone(), ..self.clone() }.report(found, best.level);
         after.groups = groups::of(&after);
         let each = |part: fn(&Cure) -> &String| cures.iter().map(part).cloned().collect::<Vec<_>>();
+        let fix: Fix = best.cures.iter().flat_map(|it| it.fix.changes()).cloned().collect();
         Recommendation {
             changes: each(|it| &it.change),
-            settings: best.cures.iter().flat_map(|it| it.settings.clone()).collect(),
+            settings: fix.settings(),
+            fix,
             level: best.level,
             groups: after.groups.clone(),
             code: each(|it| &it.code).join("\n"),
-            catch: each(|it| &it.catch).join(" "),
-            fixes: cures
+            catch: cures.iter().map(Cure::whole_catch).collect::<Vec<_>>().join(" "),
+            parts: cures
                 .iter()
-                .map(|it| Fix {
-                    instruction: it.fix.clone(),
+                .map(|it| Part {
+                    instruction: it.instruction.clone(),
+                    requirement: it.requirement(),
                     code: it.code.clone(),
                     catch: it.catch.clone(),
                 })
@@ -445,8 +452,8 @@ impl Check {
     }
 }
 
-/// Whether a case makes the lock's servers give a token again. The user's limits do not count, because a token is
-/// there for the faults beyond them.
+/// Whether the lock's servers can give a token again, by their design or in a case of the search. The user's limits do
+/// not count, because a token is there for the faults beyond them.
 fn can_repeat_token(fenced: &Question, memory: &Memory, watch: &Watch) -> bool {
     // A shop that sells nothing meets no fault. So its token has to show its worth under a lease that outlasts the work.
     let under_longer_lease = || {
@@ -457,7 +464,8 @@ fn can_repeat_token(fenced: &Question, memory: &Memory, watch: &Watch) -> bool {
     let it = &fenced.scenario;
     let is_of_lock =
         !it.store_issues_tokens() && !it.has_stock_in_database() && it.redis_stock().is_none();
-    is_of_lock && repeats_token(fenced, memory, watch).or_else(under_longer_lease).unwrap_or(true)
+    let shows_it = || repeats_token(fenced, memory, watch).or_else(under_longer_lease);
+    is_of_lock && (!it.has_durable_tokens() || shows_it().unwrap_or(true))
 }
 
 /// `None` if the shop sells nothing, so that no run could have shown it.

@@ -21,7 +21,7 @@ impl Check {
         watch: &Watch,
     ) -> Vec<Cure> {
         let removes_cause = |cure: &&Cure| {
-            let alone = self.with_only(&cure.settings, best);
+            let alone = self.with_only(&cure.fix.settings(), best);
             alone.is_some_and(|it| self.level_without_faults(&it, watch) == Level::Holds)
         };
         let cause = best
@@ -46,7 +46,7 @@ impl Check {
             && best.question.scenario.fencing() != Fencing::Off
             && !best.adds_version()
             && !best.replaces_lock();
-        let rest: Vec<String> = best.rest().flat_map(|it| it.settings.clone()).collect();
+        let rest: Vec<String> = best.rest().flat_map(|it| it.fix.settings()).collect();
         let rest = self.with_only(&rest, best).filter(|_| adds_token && !failing.is_empty());
         let mut further = rest.iter().flat_map(|it| cures(it, &self.assumed));
         further.find(Cure::adds_version).is_some_and(|Cure { question, .. }| {

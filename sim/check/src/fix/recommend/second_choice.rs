@@ -52,7 +52,8 @@ impl Check {
         let case = found.cases.iter().find(|it| it.level == Level::LosesData);
         let faults =
             Vec::from_iter(margin.into_iter().chain(case.map(|it| it.sentence.0.to_owned())));
-        (!faults.is_empty())
-            .then(|| format!("{}. Then {} still loses data", lease.fix, faults.join(" or ")))
+        (!faults.is_empty()).then(|| {
+            format!("{}. Then {} still loses data", lease.instruction, faults.join(" or "))
+        })
     }
 }

@@ -123,7 +123,7 @@ fn fencing(found: &Found<'_>) -> String {
 
 fn no_tokens(found: &Found<'_>) -> String {
     format!(
-        "If a lock has no fencing token, let the store issue one: the shop oversold with {}.",
+        "If a lock has no fencing token or can repeat one, let the store issue one: the shop oversold with {}.",
         found.broken(Oversell),
     )
 }

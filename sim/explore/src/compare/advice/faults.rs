@@ -98,7 +98,9 @@ fn fenced(report: &CompareReport) -> Vec<(&Cell, &Cell)> {
 
 pub fn fencing(report: &CompareReport) -> Option<Sentence> {
     let is_cured = |(mixed, fenced): &(&Cell, &Cell)| {
-        fenced.count(Oversell) == 0 && is_rarer(fenced, mixed, Oversell)
+        // Servers that can repeat a token have only been lucky in these seeds.
+        let is_sound = report.row(&fenced.cell.row).is_some_and(|row| row.has_durable_tokens);
+        is_sound && fenced.count(Oversell) == 0 && is_rarer(fenced, mixed, Oversell)
     };
     let pairs = fenced(report).into_iter().filter(is_cured);
     let (mixed, fenced): (Vec<&Cell>, Vec<&Cell>) = pairs.unzip();
@@ -129,14 +131,14 @@ fn tokens_that_go_back(report: &CompareReport) -> Option<Sentence> {
 
 pub fn no_tokens(report: &CompareReport) -> Option<Sentence> {
     // No token would help a stock in the lock's own transaction: only a lost commit oversells it.
-    let needs_tokens = |row: &RowReport| !row.gives_tokens && !row.has_stock;
+    let needs_tokens = |row: &RowReport| !row.has_durable_tokens && !row.has_stock;
     let mut cells = report.conclusive(Column::Mixed, Oversell);
     cells.retain(|cell| {
         cell.count(Oversell) > 0 && report.row(&cell.cell.row).is_some_and(needs_tokens)
     });
     let first = *cells.first()?;
     let text = format!(
-        "If a lock has no fencing token, let the store issue one: under mixed faults, the shop oversold \
+        "If a lock has no fencing token or can repeat one, let the store issue one: under mixed faults, the shop oversold \
          with {} of {}.",
         counted(&cells, Oversell),
         count(first.seeds, "seed", "seeds"),

@@ -17,11 +17,10 @@ use fencepost_core::machine::NodeId;
 use fencepost_core::note::Note;
 use fencepost_scenario::corpus;
 use fencepost_scenario::scenario::{Outcome, Scenario};
-use fencepost_timeline::explain::{Defence, Explanation};
+use fencepost_timeline::explain::Explanation;
 use fencepost_timeline::story::steps::Step;
 use fencepost_world::Role;
 use fencepost_world::history::{History, RecordId};
-use fencepost_world::judge::Level;
 
 use super::headline::{headline, short_headline};
 use super::{Diagram, claim, diagram};
@@ -71,10 +70,8 @@ impl Case<'_> {
 
     /// Returns the texts about this run. Those about the same seed with other settings are not among them.
     fn texts(&self) -> Vec<String> {
-        let is_safe = Level::of(self.outcome.verdict.kinds()) < Level::LosesData;
-        let notice = is_safe.then(|| Defence::of(self.scenario, self.outcome).err()).flatten();
         let steps = self.steps().map(|it| it.text.clone());
-        let all = steps.chain(self.explanation.why()).chain(self.headlines()).chain(notice);
+        let all = steps.chain(self.explanation.why()).chain(self.headlines());
         all.chain(self.diagram.labels()).collect()
     }
 

@@ -1,6 +1,5 @@
 //! Writes pictures as an SVG file that plays without a script, as a README needs it. It opens on the result.
 
-use fencepost_core::shop::Fencing;
 use fencepost_scenario::scenario::{Outcome, Scenario};
 use fencepost_world::judge::ViolationKind;
 use maud::{Markup, PreEscaped, html};
@@ -8,7 +7,7 @@ use maud::{Markup, PreEscaped, html};
 use super::layout::WIDTH;
 use super::steps::Tone;
 use super::{Picture, STYLE, Shape};
-use crate::html::beside::fenced;
+use crate::html::beside::shown_fix;
 use crate::html::headline::{capitalised, effect, effects, faults};
 use crate::html::{COLOURS, headline};
 
@@ -27,17 +26,18 @@ struct Panel {
     picture: Picture,
 }
 
-/// Returns the picture of a run. A failure has the same run with fencing beside it, if its lock has tokens.
+/// Returns the picture of a run. A failure has the same seed with the recommended fix beside it.
 pub fn animated(scenario: &Scenario, outcome: &Outcome) -> String {
-    let cured = outcome.verdict.violations.first().and_then(|_| fenced(scenario, outcome));
-    let Some(cured) = cured else { return animated_alone(&scenario.title, scenario, outcome).0 };
+    let Some(fixed) = shown_fix(scenario, outcome) else {
+        return animated_alone(&scenario.title, scenario, outcome).0;
+    };
     let half = |heading: &str, outcome: &Outcome, fencing| Panel {
         heading: vec![(heading.to_owned(), Tone::Plain), result(outcome)],
         picture: Picture::shaped(outcome, fencing, Shape::Rows(WIDTH / 2)),
     };
     let halves = [
-        half("Without a fencing token", outcome, scenario.fencing()),
-        half("With a fencing token", &cured.outcome, Fencing::ReadsAndWrites),
+        half("Without the fix", outcome, scenario.fencing()),
+        half(&format!("With {}", fixed.fix.name()), &fixed.outcome, fixed.scenario.fencing()),
     ];
     let cause = faults(outcome, &[]).map(|it| format!(": {it}")).unwrap_or_default();
     svg(&headline(scenario, outcome), &format!("{}{cause}", scenario.title), &halves)

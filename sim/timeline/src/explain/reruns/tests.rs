@@ -1,7 +1,6 @@
 use fencepost_faults::{Fault, When, Who};
 
 use super::*;
-use crate::scenario::{Recipe, StockPlace};
 
 const SECOND: Duration = Duration::from_secs(1);
 
@@ -16,10 +15,6 @@ fn harmless() -> Fault {
 fn with_reruns<T>(scenario: &Scenario, ask: impl FnOnce(&mut Reruns<'_>) -> T) -> T {
     let outcome = &scenario.run(0).unwrap();
     ask(&mut Reruns { scenario, outcome, events_left: MOST_EVENTS })
-}
-
-fn token(scenario: &Scenario) -> String {
-    with_reruns(scenario, |it| it.token()).unwrap_or_default()
 }
 
 /// Returns the places of the faults that the first two holders do not need, and the sentence. `None` if they need all.
@@ -39,31 +34,6 @@ fn needless<const N: usize>(sale: Scenario, faults: [Fault; N]) -> Option<(Vec<u
 
 fn slow() -> Scenario {
     Scenario::redis().with_work(5 * SECOND)
-}
-
-#[test]
-fn a_token_that_stops_all_sales_is_not_said_to_oversell_nothing() {
-    let said = token(&slow().with_faults([]));
-    assert!(said.contains("sells nothing") && !said.contains("oversells nothing"), "{said}");
-}
-
-#[test]
-fn a_token_that_refuses_the_stale_write_oversells_nothing() {
-    let sale = Scenario::redis().with_faults([pause(6)]);
-    assert!(token(&sale).ends_with("oversells nothing: the store refuses 1 request."));
-    let in_redis = token(&sale.with_stock_in(StockPlace::Redis));
-    assert!(in_redis.ends_with("oversells nothing: Redis refuses 1 request."), "{in_redis}");
-}
-
-#[test]
-fn no_token_is_tried_if_the_run_has_one_or_oversells_nothing() {
-    let restart = Scenario::redis().with_faults([Fault::restart(Who::Master).at(When::StockSeen)]);
-    let fenced = restart.with_token(TokenFrom::Lock);
-    assert!(fenced.run(0).unwrap().oversold() > 0);
-    assert_eq!(token(&fenced), "");
-    assert_eq!(token(&Scenario::redis().with_faults([pause(1)])), "");
-    let unlocked = Scenario::redis().with_lock(Recipe::None).with_faults([]);
-    assert_eq!(token(&unlocked.with_stock_in(StockPlace::Redis)), "");
 }
 
 /// The key expires after 4 s in any case. But the restart loses it just before, which is another mechanism.

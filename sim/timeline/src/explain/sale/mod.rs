@@ -66,6 +66,8 @@ impl Explanation {
             Told { step, commands: Vec::from_iter(command), of_servers: None }
         };
         let mut it = Self {
+            advice: None,
+            syntax: Default::default(),
             rows: lines.iter().map(row).collect(),
             told: lines.into_iter().map(told).collect(),
             cause: None,
