@@ -21,19 +21,6 @@ use crate::model::sentinel::SentinelSettings;
 /// `client-query-buffer-limit`, 1 GB.
 const QUERY_BUFFER_BYTES: usize = 1024 * 1024 * 1024;
 
-/// The parts of the errors with which the model refuses what a real Redis may have.
-const REFUSALS: [&str; 6] = [
-    "unknown command",
-    "unknown subcommand",
-    "Unknown Redis command called from script",
-    "global variable 'cmsgpack'",
-    "global variable 'struct'",
-    "global variable 'bit'",
-];
-
-/// Client libraries try these, and go on without them.
-const OPTIONAL: &str = "Try CLIENT HELP";
-
 pub struct Resp;
 
 impl ClientProtocol for Resp {
@@ -117,14 +104,6 @@ impl ClientProtocol for Resp {
             Message::Bytes(bytes) => bytes.starts_with(b"-"),
             _ => false,
         }
-    }
-
-    fn unsupported(&self, reply: &Message) -> Option<String> {
-        let Message::RedisReply(Reply::Error(text)) = reply else { return None };
-        let text = String::from_utf8_lossy(text);
-        let is_refusal =
-            REFUSALS.iter().any(|part| text.contains(part)) && !text.contains(OPTIONAL);
-        text.split(", with args").next().filter(|_| is_refusal).map(str::to_owned)
     }
 }
 
@@ -283,17 +262,5 @@ mod tests {
         assert_eq!(named("CLIENT SETNAME o\u{7}ne"), None);
         assert_eq!(named("HELLO 3"), None);
         assert_eq!(named("SET SETNAME one"), None);
-    }
-
-    #[test]
-    fn a_command_that_clients_only_try_is_no_refusal() {
-        let errors = [
-            "ERR unknown subcommand 'SETINFO'. Try CLIENT HELP.",
-            "NOSCRIPT No matching script.",
-            "ERR unknown command 'PFADD', with args beginning with: 'a' ",
-        ];
-        let refusals =
-            errors.map(|error| Resp.unsupported(&Message::RedisReply(Reply::error(error))));
-        assert_eq!(refusals, [None, None, Some("ERR unknown command 'PFADD'".to_owned())]);
     }
 }

@@ -156,6 +156,10 @@ impl Codec for JuteCodec {
     fn encode(&mut self, message: &Message, out: &mut Vec<u8>) -> Result<(), NoEncoding> {
         self.0.encode_message(message, out).map_err(|_| NoEncoding)
     }
+
+    fn take_unsupported(&mut self) -> Option<String> {
+        self.0.unsupported.take()
+    }
 }
 
 #[cfg(test)]

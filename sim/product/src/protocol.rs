@@ -73,11 +73,6 @@ pub trait ClientProtocol {
         false
     }
 
-    /// Returns the error if a reply refuses a command that only the real server has.
-    fn unsupported(&self, _reply: &Message) -> Option<String> {
-        None
-    }
-
     /// Returns whether only the leader of the servers writes this note.
     fn is_from_leader(&self, _note: &Note) -> bool {
         false
@@ -98,6 +93,11 @@ pub trait Codec {
     ///
     /// Fails if the client cannot read such a message.
     fn encode(&mut self, message: &Message, out: &mut Vec<u8>) -> Result<(), NoEncoding>;
+
+    /// Returns the name of a request that `decode` has refused because the model lacks it.
+    fn take_unsupported(&mut self) -> Option<String> {
+        None
+    }
 }
 
 /// The result of parsing a client's bytes.

@@ -19,6 +19,7 @@ use fencepost_core::machine::{
 };
 use fencepost_core::message::Message;
 use fencepost_core::time::Mono;
+use fencepost_redis::model::Missing;
 use fencepost_scenario::backends::protocol::{ClientProtocol, Codec, Decoded};
 use fencepost_world::history::{Event, History, Record};
 
@@ -323,6 +324,10 @@ impl Gateway {
                 client.next.take().unwrap_or_else(|| client.codec.decode(&mut client.output.bytes));
             if client.output.bytes.len() > before {
                 self.writable.insert(id);
+            }
+            // No server sees such a request, so the gateway notes it.
+            if let Some(name) = client.codec.take_unsupported() {
+                context.note(Missing::InModel(name).into_note());
             }
             match next {
                 Decoded::Message(message) => {

@@ -172,11 +172,11 @@ impl Trial {
         !self.has_failed() && self.is_conclusive()
     }
 
-    /// Whether one kind of request has always failed, so that further runs would show nothing.
+    /// Whether the servers lack a command or one kind of request has always failed, so that further runs would show nothing.
     #[doc(hidden)]
     pub fn cannot_work(&self) -> bool {
         let log = self.log();
-        log.failing_request().is_some() && (!self.has_failed() || log.has_done_nothing())
+        log.observations.unsupported.is_some() || log.failing_request().is_some() && (!self.has_failed() || log.has_done_nothing())
     }
 
     /// Returns how bad the result is. A run that has not failed and is not conclusive is not judged.

@@ -5,13 +5,13 @@ use std::io::{self, Write as _};
 use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
-use std::sync::{Arc, Once};
+use std::sync::{Arc, Mutex, Once, PoisonError};
 use std::time::Duration;
 
 use fencepost_scenario::scenario::Backend;
 use fencepost_serve::processes::reaper::Reaper;
 use fencepost_serve::{self as serve, ServeError};
-use fencepost_try_logic::checkers::{check, excused, has_nothing_to_judge, long_computation};
+use fencepost_try_logic::checkers::{Doubt, check, excused, has_nothing_to_judge, long_computation, unsupported};
 use fencepost_try_logic::log::{End, Log, Reads, Verification};
 use fencepost_try_logic::plan::{Faults, Plan};
 use fencepost_try_logic::strategy::{Answer, Judged, learn_reading};
@@ -38,6 +38,22 @@ pub(crate) struct Program {
     notice: Once,
     /// The user hears of the first confirmed failure at once.
     pub(crate) first_failure: Once,
+    /// What the simulated servers have lacked in any run. A search keeps the doubts of only some runs.
+    unsupported: Mutex<Option<Doubt>>,
+}
+
+impl Program {
+    /// Returns why no result is a pass, if the simulated servers have lacked something so far.
+    pub fn unsupported(&self) -> Option<Doubt> {
+        self.unsupported.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    /// Keeps the first in alphabetical order, because parallel runs end in any order.
+    fn note_unsupported(&self, log: &Log) {
+        let mut known = self.unsupported.lock().unwrap_or_else(PoisonError::into_inner);
+        let both = known.take().into_iter().chain(unsupported(log));
+        *known = both.min_by(|one, other| one.cause.cmp(&other.cause));
+    }
 }
 
 /// Runs trials of one program.
@@ -95,6 +111,7 @@ impl Trials {
                 fencepost,
                 notice: Once::new(),
                 first_failure: Once::new(),
+                unsupported: Mutex::default(),
             }),
             None,
         )
@@ -127,7 +144,8 @@ impl Trials {
         Ok(self.trial(Answer::of(run, &self.program.given)))
     }
 
-    pub(crate) fn trial(&self, answer: Answer) -> Trial {
+    pub(crate) fn trial(&self, mut answer: Answer) -> Trial {
+        answer.evidence.provisos.extend(self.program.unsupported());
         Trial::of(answer, self.program.settings.clone())
     }
 
@@ -181,7 +199,9 @@ impl Trials {
             on_progress,
             before_real_time,
         };
-        self.log_of(means, plan).map_err(|it| outside::with_advice(it, &self.program.settings))
+        self.log_of(means, plan)
+            .inspect(|log| self.program.note_unsupported(log))
+            .map_err(|it| outside::with_advice(it, &self.program.settings))
     }
 
     fn log_of(&self, means: Means<'_>, plan: &Plan) -> Result<Log, TrialError> {
@@ -235,7 +255,7 @@ impl Trials {
     fn why_real_time(&self, log: &Log) -> Option<String> {
         match log.span.end {
             End::Interrupted => None,
-            _ if log.failing_request().is_some() => None,
+            _ if log.is_hindered() => None,
             // The program may need a system call that the supervisor refuses.
             _ if !log.has_grants() && log.copies.iter().any(|copy| copy.failed) => {
                 Some("no copy got the lock in virtual time".to_owned())
@@ -262,7 +282,7 @@ impl Trials {
         };
         if log.span.end == End::Interrupted
             || has_nothing_to_judge(log)
-            || log.failing_request().is_some()
+            || log.is_hindered()
         {
             return Ok(None);
         }

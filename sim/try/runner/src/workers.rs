@@ -159,7 +159,9 @@ impl Workers<'_> {
     ) -> Result<Margins, TrialError> {
         let first = &mut first.clone();
         self.trials.excuse(first);
-        let found = strategy::margins(self, &first.run, assumed.for_search(), only).map_err(own)?;
+        let mut found = strategy::margins(self, &first.run, assumed.for_search(), only).map_err(own)?;
+        let unsupported = self.trials.program.unsupported();
+        found.doubts.extend(unsupported.filter(|it| !found.doubts.contains(it)));
         Ok(Margins::of(found, first, assumed))
     }
 
@@ -174,7 +176,12 @@ impl Workers<'_> {
         let limits = Assumed::everyday().for_search();
         let found = strategy::hunt(self, &plan, &first.run, seeds, &limits).map_err(own)?;
         let Some(HuntFailure { answer, seed, faults }) = found.failure else {
-            return Ok(Hunt::of(first, seeds, found.all, None));
+            let mut all = found.all;
+            // What one seed has lacked may hide a failure in the others too.
+            if let Some(doubt) = self.trials.program.unsupported() {
+                all.iter_mut().for_each(|it| it.doubts = vec![doubt.clone()]);
+            }
+            return Ok(Hunt::of(first, seeds, all, None));
         };
         let mut trial = self.trials.trial(answer);
         if !self.trials.takes_real_time() {

@@ -13,7 +13,7 @@ use crate::note::Note;
 const REAL_NAMES: &str = include_str!("real_names.txt");
 
 /// Client libraries and `redis-cli` try these, and go on after an error.
-const PROBES: [&str; 5] = ["client|capa", "client|setinfo", "command", "command|docs", "waitaof"];
+const PROBES: [&str; 4] = ["client|capa", "client|setinfo", "command", "command|docs"];
 
 /// The options that the model lacks, apart from those that [`REAL_NAMES`] has.
 const OPTIONS: [(&str, &[&str]); 6] = [
@@ -53,7 +53,16 @@ impl Missing {
         }
     }
 
-    pub(crate) fn into_note(self) -> Note {
+    /// Whether changing to this release would provide it.
+    pub fn is_in(&self, release: Release) -> bool {
+        let Self::InRelease(what) = self else { return false };
+        let mut names = real_names().flat_map(|(_, names)| names.split(' '));
+        let name = names.find(|it| shown(it) == *what);
+        name.is_some_and(|it| servers_with(it).any(|server| server == nearest_server(release)))
+    }
+
+    /// The note that [`Self::of_note`] reads.
+    pub fn into_note(self) -> Note {
         match self {
             Self::InModel(detail) => Note::Event { event: Self::IN_MODEL, detail },
             Self::InRelease(detail) => Note::Event { event: Self::IN_RELEASE, detail },
@@ -70,6 +79,10 @@ impl Missing {
         }
         match lookup(arguments) {
             _ if PROBES.contains(&&*name) => None,
+            // `WAITAOF 0 0 0` waits for nothing. Redisson sends it to detect the command.
+            _ if name == "waitaof" && arguments[1..].iter().all(|it| it == "0") => None,
+            // The commands of modules have names such as `JSON.SET`.
+            None if name.contains('.') => Some(Self::InModel(shown(&name))),
             Some(command) if !command.is_in(release) => Some(Self::InRelease(shown(&name))),
             // A script has passed the error on. `CLUSTER` has its own table of subcommands.
             Some(command) if command.full_name != "cluster" => None,
@@ -141,9 +154,13 @@ const fn nearest_server(release: Release) -> &'static str {
     }
 }
 
+/// Each item has a list of servers, and the names that they know.
+fn real_names() -> impl Iterator<Item = (&'static str, &'static str)> {
+    REAL_NAMES.lines().filter(|line| !line.starts_with('#')).filter_map(|line| line.split_once(' '))
+}
+
 fn servers_with(name: &str) -> impl Iterator<Item = &'static str> {
-    let lines = REAL_NAMES.lines().filter(|line| !line.starts_with('#') && line.contains(name));
-    let mut lines = lines.filter_map(|line| line.split_once(' '));
+    let mut lines = real_names().filter(|(_, names)| names.contains(name));
     let found = lines.find(|(_, names)| names.split(' ').any(|it| it == name));
     found.into_iter().flat_map(|(servers, _)| servers.split(','))
 }

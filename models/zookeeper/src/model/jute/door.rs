@@ -89,6 +89,8 @@ pub enum Next {
 /// The front end for one client.
 #[derive(Debug, Default)]
 pub struct Door {
+    /// The name of a request that the model lacks, until the caller takes it.
+    pub(crate) unsupported: Option<String>,
     frames: Frames,
     has_greeted: bool,
     /// A server reads nothing after a four-letter word.
@@ -265,7 +267,10 @@ impl Door {
                 out.extend(server::bare_reply(xid, Zxid::default(), error));
                 return if is_over { Err(HangUp) } else { Ok(None) };
             }
-            Asked::Unknown(_) => return Ok(self.refuse(xid, UNIMPLEMENTED, out)),
+            Asked::Unknown(kind) => {
+                self.unsupported.get_or_insert_with(|| kind::unsupported(kind));
+                return Ok(self.refuse(xid, UNIMPLEMENTED, out));
+            }
             Asked::Malformed => return Ok(self.refuse(xid, MARSHALLING_ERROR, out)),
         };
         self.expect_reply(xid, shape);

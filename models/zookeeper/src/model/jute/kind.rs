@@ -55,6 +55,16 @@ pub const CLOSE_SESSION: i32 = -11;
 /// In the answer to a `multi`: this part has failed or was not carried out.
 pub const ERROR: i32 = -1;
 
+/// Names a request that the model lacks.
+pub(super) fn unsupported(kind: i32) -> String {
+    match kind {
+        7 => "`setACL`".to_owned(),
+        22 => "`multiRead`".to_owned(),
+        107 => "`whoAmI`".to_owned(),
+        _ => format!("this request with the opcode {kind}"),
+    }
+}
+
 /// Returns the number of a request.
 pub const fn of(op: &Op) -> i32 {
     match op {

@@ -28,9 +28,6 @@ pub fn doubts(settings: &Settings, log: &Log) -> Vec<Doubt> {
     let death = death.filter(|_| observations.contention.holders.len() > 1).map(|it| {
         doubt(format!("{it} No fault had hit it."), "Read its output, and correct the cause.")
     });
-    // The user may have chosen a release without that command. The real server lacks it too then.
-    let refusal = observations.refusal.as_ref().filter(|it| it.is_needed && it.release.is_none());
-    let refusal = refusal.map(|it| doubt(it.sentence(), &it.next_step));
     let outside =
         log.order_outside_hold().filter(|(_, at)| is_calm_at(*at) && !shop.has_token_on_order);
     let outside = outside.map(|(copy, at)| {
@@ -46,7 +43,7 @@ pub fn doubts(settings: &Settings, log: &Log) -> Vec<Doubt> {
             "Send the token with the read too: `GET /stock?token=12`.",
         )
     });
-    [unread(log), misspelt, death, refusal, outside, token].into_iter().flatten().collect()
+    [unread(log), misspelt, death, outside, token].into_iter().flatten().collect()
 }
 
 /// A pass of `--verify` proves something only if it has read what the copies wrote.
@@ -95,7 +92,7 @@ fn verifies_servers(log: &Log) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::log::{Reads, Refusal, Verification};
+    use crate::log::{Reads, Verification};
     use crate::testing::{at, commands, names, settings, shop, with};
 
     type Change = fn(&mut Log);
@@ -132,17 +129,10 @@ mod tests {
     #[test]
     fn a_flaw_that_no_fault_has_turned_into_a_violation_is_no_pass() {
         let accepting = with(settings(), |it| it.accept = vec![TwoHolders]);
-        let all: [(Change, &str); 5] = [
+        let all: [(Change, &str); 4] = [
             (|it| it.observations.lines.misspelt.push("x".to_owned()), "A hold may be missing"),
             (|it| it.observations.shop.wrote_outside = Some((0, at(5))), "outside of a hold"),
             (|it| it.observations.shop.has_token_on_order = true, "the reads have none"),
-            (
-                |it| {
-                    it.observations.refusal =
-                        Some(Refusal { is_needed: true, ..Refusal::default() })
-                },
-                "refused a command",
-            ),
             (
                 |it| {
                     it.observations.contention.holders = [0, 1].into();

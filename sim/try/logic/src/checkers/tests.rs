@@ -113,8 +113,8 @@ fn a_run_that_could_not_have_shown_a_failure_is_not_judged() {
         ),
         (
             "0 1 SET / 0 1 acquired / 0 2 SET",
-            |it| "XADD".clone_into(&mut it.observations.refusal.get_or_insert_default().error),
-            "refused a command (XADD)",
+            |it| "XADD".clone_into(&mut it.observations.unsupported.get_or_insert_default().name),
+            "lacks XADD",
         ),
         (SOUND, |it| it.copies.iter_mut().for_each(|it| it.failed = true), "Every copy ended"),
         (SOUND, |it| it.observations.escaped = Some(1), "buyer-2 acted during its pause"),

@@ -45,11 +45,9 @@ pub fn is_advice(warning: &str, has_failed: bool) -> bool {
 pub fn of(settings: &Settings, log: &Log) -> Vec<String> {
     let observations = &log.observations;
     let mut warnings = observations.lines.misspelt.clone();
-    // With one holder, these two are doubts.
+    // With one holder, these are doubts.
     if observations.contention.holders.len() > 1 {
         warnings.extend(deaths(log));
-        let refusal = observations.refusal.iter();
-        warnings.extend(refusal.map(|it| format!("{} {}", it.sentence(), it.next_step)));
     }
     warnings.extend(log.host.closed_ports.iter().chain(&log.host.warnings).cloned());
     warnings.extend(restarted(log));

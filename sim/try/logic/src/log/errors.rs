@@ -1,4 +1,4 @@
-//! Finds a request that has met only errors, such as a script with a command that the model lacks.
+//! Finds a request that has met only errors, such as a command on a key of the wrong type.
 //!
 //! A program mostly goes on after an error. Its data then stays untouched, and `--verify` passes.
 
@@ -54,6 +54,11 @@ impl Log {
                 || self.has_done_nothing()
         };
         self.traffic.failing().into_iter().find(matters).map(|(first, _)| first)
+    }
+
+    /// Whether a missing command or a request that always fails explains what went wrong.
+    pub fn is_hindered(&self) -> bool {
+        self.observations.unsupported.is_some() || self.failing_request().is_some()
     }
 
     /// Whether the copies have data to change, and have not changed any.

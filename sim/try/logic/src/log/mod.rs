@@ -37,7 +37,7 @@ pub use self::errors::ERRORS_OF_COPY;
 pub use self::jobs::{AT_ONCE, Job, Jobs, NextStep};
 pub use self::keyspaces::{KeyWrite, Loss, LostWrite};
 pub use self::lock::{Client, HeldKey, Leftover, LockRecord, LockState};
-pub use self::observations::{Contention, Lines, Observations, Refusal, ShopUse, Standstill};
+pub use self::observations::{Contention, Lines, Observations, ShopUse, Standstill, Unsupported};
 pub use self::output::{CopyReport, LAST_LINES, OutputLine, Verification};
 pub use self::rounds::{Missed, Played, RoundsRecord};
 pub use self::statements::{Statements, StrayRelease, Unanswered};

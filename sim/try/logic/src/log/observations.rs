@@ -22,26 +22,18 @@ pub struct Observations {
     pub escaped: Option<usize>,
     /// The first copy that has started again, and how it had ended.
     pub restarted: Option<(usize, String)>,
-    pub refusal: Option<Refusal>,
+    pub unsupported: Option<Unsupported>,
     /// The most CPU time that one hold has taken. In virtual time, it uses up no lease.
     pub computed: Duration,
 }
 
-/// A command that a simulated server does not have.
+/// A command, an option or a Lua library that a simulated server was asked for and lacks.
 #[derive(Clone, Debug, Default)]
-pub struct Refusal {
-    pub error: String,
+pub struct Unsupported {
+    pub name: String,
     pub next_step: String,
     /// A release that has it.
     pub release: Option<&'static str>,
-    /// Whether a lock or data may depend on it. Clients also try commands when they connect, and go on without them.
-    pub is_needed: bool,
-}
-
-impl Refusal {
-    pub fn sentence(&self) -> String {
-        format!("The model refused a command ({}).", self.error)
-    }
 }
 
 /// Who has wanted the lock, and who has had it.

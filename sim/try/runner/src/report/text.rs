@@ -128,8 +128,6 @@ pub fn complaint(trial: &Trial) -> Option<(String, String)> {
             format!("no copy printed `fencepost: acquired`{within}, so there is nothing to judge")
         }
     };
-    let refusal = log.observations.refusal.iter();
-    let refusal = refusal.map(|it| format!("{}\n{}", it.sentence(), it.next_step));
     let closed_ports = [&log.host.refused_before[..], &log.host.closed_ports].concat();
     let lines = excerpt::of_copy(copy);
     let printed = match lines.is_empty() {
@@ -148,7 +146,7 @@ pub fn complaint(trial: &Trial) -> Option<(String, String)> {
         }
     };
     let hint = (failed.is_none() && closed_ports.is_empty()).then(|| hint.to_owned());
-    let refusal = refusal.chain(closed_ports.iter().map(|it| in_sentence(it))).chain(hint);
+    let causes = closed_ports.iter().map(|it| in_sentence(it)).chain(hint);
     let reason = trial
         .time_reason
         .iter()
@@ -156,7 +154,7 @@ pub fn complaint(trial: &Trial) -> Option<(String, String)> {
     Some((
         message,
         reason
-            .chain(refusal)
+            .chain(causes)
             .chain([printed])
             .chain(failed.map(|_| in_sentence(&log.host.variables)))
             .collect::<Vec<_>>()

@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use fencepost_try_logic::log::Refusal;
+use fencepost_try_logic::log::Unsupported;
 
 use crate::error::TrialError;
 use crate::servers::data::Prepared;
@@ -54,16 +54,16 @@ impl Application<'_> {
     }
 
     /// Fails if fencepost has to pick another release. Returns the warning about one that it has picked.
-    pub fn check_release(&self, refusal: Option<&Refusal>) -> Result<Option<String>, TrialError> {
-        match (self.settings.backend.version(), refusal) {
+    pub fn check_release(&self, lacked: Option<&Unsupported>) -> Result<Option<String>, TrialError> {
+        match (self.settings.backend.version(), lacked) {
             _ if !self.settings.picks_release => Ok(None),
             (Some(picked), _) => Ok(Some(format!(
                 "fencepost ran again with `--release {}`, since the default release lacks a command of the program.",
                 picked.as_str()
             ))),
-            (None, Some(Refusal { release: Some(release), error, .. })) => {
+            (None, Some(Unsupported { release: Some(release), name, .. })) => {
                 self.needs.get().release = Some(*release);
-                Err(TrialError::Ended(format!("the model refused a command ({error})")))
+                Err(TrialError::Ended(format!("the simulated server lacks {name}")))
             }
             _ => Ok(None),
         }

@@ -23,18 +23,14 @@ use super::servers::SETTLES;
 use super::verified::keys_in;
 use super::waiting::POLL_INTERVAL;
 use crate::error::TrialError;
-use crate::readable::readable;
 use crate::record::faults;
-use crate::record::refusals::{USE_REAL_REDIS, refusal};
+use crate::record::unsupported::unsupported;
 
 /// The last requests of the setup have reached the servers and their replicas within this time.
 const ARRIVAL: Duration = Duration::from_millis(10);
 
 /// A `--verify` that takes this long may wait for the workers to empty their queue.
 const WAITS: Duration = Duration::from_secs(1);
-
-/// `redis-cli` asks for its help texts with this command, and goes on without them.
-const ONLY_FOR_HELP: &str = "'COMMAND'";
 
 enum Stage {
     New,
@@ -91,20 +87,19 @@ impl<'t> Stages<'t> {
     pub fn run(mut self, world: World) -> Result<Log, TrialError> {
         let whole = world.run_recorded(self.harness.copies.nodes[0], &mut self)?;
         let host = self.host();
-        let (settings, recorder) = (self.application.settings, &mut self.harness.recorder);
-        let release = settings.backend.redis().and_then(|it| it.version).unwrap_or_default();
-        recorder.observations.refusal =
-            refusal(&whole.history, &self.harness.copies.nodes, recorder.protocol, release);
+        self.harness.recorder.observations.unsupported =
+            unsupported(&whole.history, &self.application.settings.backend);
         // These keep the supervisor alive, which has to end with the harness.
         drop((self.stage, self.setup, self.verify));
         let (mut run, mut harness) = (self.run.unwrap_or(whole), self.harness);
-        // The refusal may be the cause of any other failure.
         harness.links.guard.iter().try_for_each(|it| it.check())?;
-        let picked =
-            self.application.check_release(harness.recorder.observations.refusal.as_ref())?;
-        harness
-            .stop_work(&run, self.plan.keeps_copies)
-            .map_err(|it| it.after(&host.closed_ports))?;
+        let lacked = harness.recorder.observations.unsupported.clone();
+        let picked = self.application.check_release(lacked.as_ref())?;
+        match harness.stop_work(&run, self.plan.keeps_copies) {
+            // The missing command may be why a hook has failed, and the result names it.
+            Err(TrialError::Command { .. }) if lacked.is_some() => {}
+            result => result.map_err(|it| it.after(&host.closed_ports))?,
+        }
         let now = run.history.end();
         harness.copies.processes.iter_mut().for_each(|copy| copy.kill(now));
         let is_load_cut_off = harness.load.as_ref().is_some_and(|it| it.ended.is_none());
@@ -317,18 +312,6 @@ impl<'t> Stages<'t> {
             };
         Ok(())
     }
-
-    /// Returns the error with which the model has refused a command of the user. `redis-cli` would still succeed.
-    fn refusal(&self, history: &History, records: &[Record]) -> Option<String> {
-        let (node, protocol) = (self.harness.copies.hooks_node?, self.harness.recorder.protocol);
-        let errors = records.iter().filter_map(|record| match record.event {
-            Event::Delivered(id) if record.node == node => {
-                protocol.unsupported(&history.message(id).message)
-            }
-            _ => None,
-        });
-        errors.map(|it| readable(&it)).find(|it| !it.contains(ONLY_FOR_HELP))
-    }
 }
 
 fn no_copy() -> TrialError {
@@ -368,10 +351,6 @@ impl Outside for Stages<'_> {
         {
             let Event::Sent(id) = record.event else { continue };
             self.verify_keys.extend(keys_in(&history.message(id).message));
-        }
-        if let Some(error) = self.refusal(history, records) {
-            let problem = format!("needs more than the model has ({error}). {USE_REAL_REDIS}");
-            self.harness.fail(TrialError::Command { option: self.option(), problem });
         }
     }
 

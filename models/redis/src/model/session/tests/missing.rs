@@ -19,6 +19,7 @@ fn what_only_real_redis_has_is_named() {
     for (release, lines, what) in [
         (Redis70, "pfadd visitors 7", "`PFADD`"),
         (Redis70, "MULTI\nBITCOUNT seats\nEXEC", "`BITCOUNT`"),
+        (Redis84, "JSON.SET cart $ 1", "`JSON.SET`"),
         (Redis70, "FUNCTION LOAD x", "`FUNCTION LOAD`"),
         (Redis70, "CLUSTER LINKS", "`CLUSTER LINKS`"),
         (Redis70, "RESTORE k 0 v IDLETIME 5", "the option `IDLETIME` of `RESTORE`"),
@@ -69,8 +70,12 @@ fn what_only_another_release_has_is_told_apart() {
         (Valkey9, "DELEX k", "`DELEX`"),
         (Redis70, "EVAL \"redis.pcall('delex', 'k')\" 0", "`DELEX`"),
         (Redis70, "SET k v IFEQ old", "the option `IFEQ` of `SET`"),
+        (Redis70, "SET k v IFNE old", "the option `IFNE` of `SET`"),
+        (Redis70, "WAITAOF 1 0 0", "`WAITAOF`"),
     ] {
-        assert_eq!(missing(release, line), [Missing::InRelease(what.to_owned())], "{line}");
+        let expected = Missing::InRelease(what.to_owned());
+        assert!(expected.is_in(Redis84) && !expected.is_in(release), "{line}");
+        assert_eq!(missing(release, line), [expected], "{line}");
     }
 }
 
