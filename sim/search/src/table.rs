@@ -68,8 +68,7 @@ pub const KILLED_LATE_WRITE: Row = Row {
 
 /// A rolling deploy. Only a real program can meet it.
 pub const SIGTERM: Row = Row { group: Group::Everyday, ..Row::named("sigterm", "SIGTERM") };
-/// The connection of one call stays open and silent. Only a real program can meet it, and only if
-/// the user names it.
+/// The connection of one call stays open and silent. Only a real program can meet it.
 pub const NO_ANSWER: Row =
     Row { group: Group::Everyday, ..Row::named("no-answer", "a call without an answer") };
 /// The client stays with a majority of RedLock's servers, and its rivals with the others. Only a real

@@ -76,7 +76,7 @@ pub struct Arguments {
     /// master-dies-replica-behind, clock, or none. It also takes sigterm (a rolling deploy), no-answer (a call that hangs) and the
     /// cases of `fencepost check`, such as long-outage. In virtual time, fencepost tries a case, a crash, a partition, a dropped
     /// connection and each fault of a server at each kind of message.
-    /// Without this option, it tries no fault, then the group everyday, then pause and late-write, then restart, failover and master-dies.
+    /// Without this option, it tries no fault, then the group everyday, then pause and late-write, then restart, failover and master-dies, then no-answer.
     #[arg(long, help_heading = FAULTS, value_name = "FAULTS", value_parser = read_faults)]
     pub(super) faults: Option<Faults>,
     /// Tries all faults within these limits, as `fencepost check` takes them: everyday, or pause=4s,clock=1s,long-outage=never.

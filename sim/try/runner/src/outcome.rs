@@ -63,6 +63,7 @@ pub(crate) struct Context {
     pub extent: Option<String>,
     pub gap: Option<&'static str>,
     pub has_deploy: bool,
+    pub has_hanging_call: bool,
     /// Whether a second run in virtual time had the same digest. `None` without such a run.
     pub replays: Option<bool>,
     pub evidence: Evidence,
@@ -76,7 +77,7 @@ pub(crate) struct Context {
 impl Trial {
     pub(crate) fn of(answer: Answer, settings: Arc<Settings>) -> Self {
         let Answer {
-            run, causes, doubts, warnings, evidence, groups, extent, gap, has_deploy, ..
+            run, causes, doubts, warnings, evidence, groups, extent, gap, has_deploy, has_hanging_call, ..
         } = answer.with_provisos();
         let (log, secrets) = (&run.log, Arc::new(Secrets::of(&run.log)));
         let (scenario, mut shown) = (scenario(&run, &settings, &secrets), log.run.clone());
@@ -102,6 +103,7 @@ impl Trial {
                 extent,
                 gap,
                 has_deploy,
+                has_hanging_call,
                 replays: None,
                 evidence,
                 notes: Vec::new(),

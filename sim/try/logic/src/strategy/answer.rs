@@ -40,6 +40,8 @@ pub struct Answer {
     pub gap: Option<&'static str>,
     /// Whether that search has sent SIGTERM.
     pub has_deploy: bool,
+    /// Whether it has left a call without an answer.
+    pub has_hanging_call: bool,
     /// Whether a doubt or a warning tells of a lost write.
     pub(super) shows_rollback: bool,
 }
@@ -124,6 +126,7 @@ impl Answer {
             extent: None,
             gap: None,
             has_deploy: false,
+            has_hanging_call: false,
             shows_rollback: run.findings.rollback.is_some(),
             run,
         }

@@ -9,8 +9,8 @@
 //! | `Other`                 | attempts | attempts         | attempts | attempts  | attempts      |
 //!
 //! Only rounds make `sigterm` and `no-answer`. A plain `try` and `--assume` include `sigterm` if the
-//! rounds see all the work. For each kind of program, late messages follow these two, and free runs
-//! follow a pass of `--faults`.
+//! rounds see all the work, and a plain `try` ends with `no-answer`. For each kind of program, late
+//! messages follow the rounds and the attempts, and free runs follow a pass of `--faults`.
 //!
 //! No round is played if the first run loses data, gets stuck or has a doubt.
 

@@ -6,7 +6,7 @@
 //!
 //! ```text
 //! verdict    a plain `try`, `--assume`, and cases    margins   `--margins`
-//! plain      adds the outages to a plain `try`
+//! plain      adds the outages and `no-answer` to a plain `try`
 //! hunt       `--seeds`                               replay    `--plan`
 //! answer     the run that a report shows             shrink    makes its plan smaller
 //! confirm    the two requests that have lost data    ahead     tasks on spare cores
