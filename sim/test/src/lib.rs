@@ -45,8 +45,8 @@ pub struct Gate<'t> {
 impl<'t> Gate<'t> {
     /// Three copies run `work` at the same time. It should take the lock again and again, and go on after an error.
     ///
-    /// The faults are those of `--assume everyday`: a crash, a reset, and pauses, partitions, clock steps and late writes of 1 s.
-    /// On Sentinel and Redis Cluster, a failover and the death of the master follow.
+    /// The faults are those of a plain `fencepost try`: crashes, resets and short delays, a pause and a late write that
+    /// outlast the lease, a restart of the servers, a failover if they have one, and a call that gets no answer.
     pub fn new<T: Termination>(work: impl FnOnce() -> T + Send + 't) -> Self {
         Self { functions: Functions::default().with(Role::Work, work), options: Vec::new() }
     }
@@ -66,7 +66,7 @@ impl<'t> Gate<'t> {
 
     /// Adds an option of `fencepost try`, as in `.option("--with", "postgres")` or `.option("--on", "zookeeper")`.
     ///
-    /// `--assume` and `--faults` take the place of the default faults.
+    /// `--assume` and `--faults` narrow the faults, as in `.option("--assume", "everyday")`.
     ///
     /// # Panics
     ///

@@ -25,10 +25,6 @@ const OF_EACH_RUN: [&str; 10] = [
     "--with",
 ];
 
-/// The faults that follow the everyday ones on servers with replicas, unless the test names its own.
-const OUTAGES: &str = "failover,master-dies";
-const WITH_REPLICAS: [&str; 2] = ["sentinel", "cluster"];
-
 /// The path and the name stand in variables, so that they need no quoting and stay out of the report.
 const START: &str = r#"export TMPDIR="$FENCEPOST_TEST_FOLDER"; exec "$FENCEPOST_TEST_BINARY" --exact "$FENCEPOST_TEST_NAME" --include-ignored --nocapture --quiet"#;
 
@@ -55,8 +51,6 @@ pub struct Program {
     binary: PathBuf,
     test: String,
     options: Vec<(String, String)>,
-    /// Whether a second search makes the [`OUTAGES`].
-    adds_outages: bool,
     expects_failure: bool,
 }
 
@@ -68,12 +62,6 @@ impl Program {
         expects_failure: bool,
     ) -> Result<Self, String> {
         check_system(env::consts::OS, env::consts::ARCH)?;
-        let names_faults = options.iter().any(|it| it.0 == "--assume" || it.0 == "--faults");
-        let servers = options.iter().rfind(|it| it.0 == "--on").map(|it| it.1.to_lowercase());
-        let has_replicas = servers.is_some_and(|on| WITH_REPLICAS.iter().any(|it| on.contains(it)));
-        if !names_faults {
-            options.push(("--assume".to_owned(), "everyday".to_owned()));
-        }
         let hooks = roles.iter().filter(|it| **it != Role::Work);
         options.extend(hooks.map(|it| {
             (format!("--{}", it.name()), format!("export {ROLE}={}; {START}", it.name()))
@@ -86,26 +74,13 @@ impl Program {
                 .map_err(|why| format!("The test cannot find its own binary: {why}."))?,
             test: test.to_owned(),
             options,
-            adds_outages: has_replicas && !names_faults,
             expects_failure,
         })
     }
 
     /// A failure saves its plan in this file.
     pub fn search(&self, plan: &Path) -> Result<Answer, String> {
-        let file = [OsStr::new("--save-plan"), plan.as_os_str()];
-        let first = self.run(&file, &[])?;
-        if !self.adds_outages || matches!(first, Answer::Failed(_)) {
-            return Ok(first);
-        }
-        let outages = [&file[..], &["--faults", OUTAGES].map(OsStr::new)].concat();
-        Ok(match (first, self.run(&outages, &["--assume"])?) {
-            (Answer::Passed(everyday), Answer::Passed(report)) => {
-                Answer::Passed(format!("{everyday}\n\nWith `--faults {OUTAGES}`:\n{report}"))
-            }
-            (Answer::Passed(_), second) | (_, second @ Answer::Failed(_)) => second,
-            (first, _) => first,
-        })
+        self.run(&[OsStr::new("--save-plan"), plan.as_os_str()], &[])
     }
 
     pub fn replay(&self, plan: &Path) -> Result<Answer, String> {
@@ -157,7 +132,6 @@ impl Program {
     fn run(&self, further: &[&OsStr], left_out: &[&str]) -> Result<Answer, String> {
         let options = self.options.iter().filter(|it| !left_out.contains(&&*it.0));
         let limits = self.options.iter().filter(|it| it.0 == "--assume").map(|it| &*it.1);
-        let limits = limits.chain(self.adds_outages.then_some("outages"));
         let scratch = Scratch::new()
             .map_err(|why| format!("The test cannot create a temporary folder: {why}."))?;
         let output = Command::new(&self.fencepost)

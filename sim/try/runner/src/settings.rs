@@ -203,6 +203,7 @@ impl Settings {
     pub(crate) fn usual_port(&self) -> Option<u16> {
         // Other commands may use a Redis of the user there, in real time.
         let is_application = self.has_limits
+            || self.time == Some(Time::Virtual)
             || self.load.is_some()
             || self.with.is_some()
             || !self.servers.is_empty();
