@@ -20,6 +20,11 @@ pub enum Protocol {
 pub(crate) trait Reader {
     fn read_client(&mut self, input: &[u8], output: &mut Output) -> Result<(), Unreadable>;
     fn read_server(&mut self, input: &[u8], output: &mut Output) -> Result<(), Unreadable>;
+
+    /// See [`Decoder::is_foreign`].
+    fn is_foreign(&self) -> bool {
+        false
+    }
 }
 
 /// Reads one connection from its first byte. It needs the bytes of both sides in the order in which the client sees them.
@@ -44,6 +49,12 @@ impl Decoder {
 
     pub fn protocol(&self) -> Option<Protocol> {
         self.reader.as_ref().map(|it| it.0)
+    }
+
+    /// Whether the requests look like inline commands of Redis, but the server answers in another protocol.
+    /// Their words may then mean anything.
+    pub fn is_foreign(&self) -> bool {
+        self.reader.as_ref().is_some_and(|it| it.1.is_foreign())
     }
 
     pub const fn unreadable(&self) -> Option<Unreadable> {

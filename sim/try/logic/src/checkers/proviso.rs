@@ -83,7 +83,11 @@ fn verifies_servers(log: &Log) -> bool {
     let has_hidden_writes = log.traffic.exchanges.iter().any(|it| {
         it.request.statement.purpose == Purpose::Unknown || !log.traffic.unreadable.is_empty()
     });
+    // `--verify` can have asked such a server only in words other than RESP.
+    let may_ask_foreign_server =
+        !log.traffic.foreign.is_empty() && host.verify_words.iter().any(|it| !it.is_empty());
     asks_program
+        || may_ask_foreign_server
         || has_hidden_writes
         || log.traffic.committed().iter().any(|it| may_be_read(it.write))
         || log.changed_keys().any(|it| log.verifies_key(&it) && !locks.contains(&*it))

@@ -1,5 +1,7 @@
 //! The requests that the copies have sent and served, with their answers.
 
+use std::collections::BTreeSet;
+
 use fencepost_core::machine::ConnectionId;
 use fencepost_protocols::{Reply, Request, Unreadable};
 use fencepost_world::SimTime;
@@ -19,6 +21,8 @@ pub struct Traffic {
     pub calls: Vec<Call>,
     /// The real servers with a connection that fencepost cannot read.
     pub unreadable: Vec<(String, Unreadable)>,
+    /// The real servers whose requests look like commands of Redis, but whose answers do not.
+    pub foreign: BTreeSet<String>,
     /// Whether the load was still sending when the run ended.
     pub is_load_cut_off: bool,
 }

@@ -17,11 +17,15 @@ use crate::text;
 /// The words that a reader keeps of one command.
 const MOST_WORDS: usize = 256;
 
+/// A reply in RESP begins with one of these bytes.
+const REPLY_TYPES: &[u8] = b"+-:,#(_$!=*~>%|";
+
 #[derive(Default)]
 pub struct Redis {
     client: Stream,
     server: Stream,
     has_sent_resp: bool,
+    has_server_spoken: bool,
     /// Whether the server answers in another protocol.
     is_foreign: bool,
     /// The bytes of data that follow a command of memcached.
@@ -154,8 +158,15 @@ impl Reader for Redis {
     }
 
     fn read_server(&mut self, mut input: &[u8], output: &mut Output) -> Result<(), Unreadable> {
+        // A foreign answer may have no line break at which it would show.
+        if !std::mem::replace(&mut self.has_server_spoken, true)
+            && !self.has_sent_resp
+            && input.first().is_some_and(|it| !REPLY_TYPES.contains(it))
+        {
+            (self.is_foreign, self.unanswered) = (true, VecDeque::new());
+        }
         while !self.is_foreign {
-            match self.server.next(&mut input, b"+-:,#(_$!=*~>%|") {
+            match self.server.next(&mut input, REPLY_TYPES) {
                 Ok(None) => break,
                 Ok(Some(Item::Value(value))) if self.is_unasked(&value) => {}
                 Ok(Some(Item::Value(value))) => self.answer(&value, output),
@@ -164,6 +175,10 @@ impl Reader for Redis {
             }
         }
         Ok(())
+    }
+
+    fn is_foreign(&self) -> bool {
+        self.is_foreign
     }
 }
 

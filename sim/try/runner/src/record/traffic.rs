@@ -119,6 +119,9 @@ impl Reader {
                 .unreadable
                 .push((history.name(if is_answer { sent.from } else { sent.to }).to_owned(), *why));
         }
+        if chunk.is_foreign() {
+            self.traffic.foreign.insert(history.name(sent.from).to_owned());
+        }
         if is_answer {
             self.answer(sent, history.sent_at(sent));
         }

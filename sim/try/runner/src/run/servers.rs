@@ -25,7 +25,7 @@ use super::needs::Application;
 use super::ports::{self, Ports};
 use super::relay::Relay;
 use super::supervised::Supervised;
-use super::verified::{keys_in_commands, words_of};
+use super::verified::{keys_in_commands, keys_in_inline_commands, words_of};
 use crate::error::TrialError;
 use crate::servers::data::{Data, Prepared};
 use crate::servers::definition::Definition;
@@ -238,7 +238,8 @@ impl<'s> Servers<'s> {
         let requests = self.controls().flat_map(Control::take_requests);
         let (of_redis, others): (Vec<_>, Vec<_>) =
             requests.partition(|it| it.starts_with(b"*") && it.ends_with(b"\r\n"));
-        [keys_in_commands(&of_redis.concat()).collect(), words_of(&others.join(&b' '))]
+        let inline = others.iter().flat_map(|it| keys_in_inline_commands(it));
+        [keys_in_commands(&of_redis.concat()).chain(inline).collect(), words_of(&others.join(&b' '))]
     }
 
     /// Fails if a server has refused a login that it will accept in the next run.

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use fencepost_core::message::Message;
-use fencepost_protocols::Request;
+use fencepost_protocols::{Decoder, Operation, Protocol, Request};
 
 use crate::record::traffic::Reader;
 
@@ -39,6 +39,18 @@ pub fn keys_in_commands(bytes: &[u8]) -> impl Iterator<Item = String> {
     lines.filter(|it| !matches!(it, [b'*' | b'$', ..])).flat_map(keys_of_argument)
 }
 
+/// The same for the first bytes of a connection, if they are inline commands.
+pub fn keys_in_inline_commands(bytes: &[u8]) -> Vec<String> {
+    let mut decoder = Decoder::default();
+    let operations = decoder.from_client(bytes);
+    let words = operations.into_iter().flat_map(|it| match it {
+        Operation::Request(it) => [vec![it.statement.name], it.parameters].concat(),
+        _ => Vec::new(),
+    });
+    let is_inline = decoder.protocol() == Some(Protocol::Redis);
+    words.filter(|_| is_inline).flat_map(|it| keys_of_argument(it.as_bytes())).collect()
+}
+
 /// A script may build a key from any of its strings.
 fn keys_of_argument(argument: &[u8]) -> Vec<String> {
     let text = String::from_utf8_lossy(argument);
@@ -61,5 +73,11 @@ mod tests {
         let keys = |command: &str| Vec::from_iter(keys_in_commands(command.as_bytes()));
         assert_eq!(keys("*2\r\n$3\r\nGET\r\n$9\r\nstock:Old\r\n")[..2], ["get", "stock:old"]);
         assert!(keys("return redis.call('get', 'stock:' .. 1)").contains(&"stock:*".to_owned()));
+    }
+
+    #[test]
+    fn an_inline_command_names_its_key_and_a_request_of_http_names_none() {
+        assert_eq!(keys_in_inline_commands(b"GET Stock\r\n"), ["get", "stock"]);
+        assert_eq!(keys_in_inline_commands(b"GET stock HTTP/1.0\r\n\r\n"), [""; 0]);
     }
 }

@@ -39,6 +39,7 @@ pub struct Chunk {
 struct Content {
     operations: Vec<Operation>,
     is_sql: bool,
+    is_foreign: bool,
 }
 
 impl Chunk {
@@ -49,6 +50,11 @@ impl Chunk {
     /// Returns the operations that this chunk completes. An answer has none until its client gets it.
     pub fn operations(&self) -> &[Operation] {
         self.content.get().map_or(&[], |it| &it.operations)
+    }
+
+    /// Whether it is a delivered answer for which [`Decoder::is_foreign`] holds.
+    pub fn is_foreign(&self) -> bool {
+        self.content.get().is_some_and(|it| it.is_foreign)
     }
 
     /// Returns the text of an error with which PostgreSQL or MySQL answers. A compressed one shows only after its delivery.
@@ -182,6 +188,7 @@ impl Codec for Wire {
             self.decoder.from_server(piece).into_iter().for_each(|it| content.add(it));
         }
         content.is_sql = matches!(self.decoder.protocol(), Some(Postgres | Mysql));
+        content.is_foreign = self.decoder.is_foreign();
         _ = chunk.content.set(content);
         out.extend_from_slice(&chunk.bytes);
         Ok(())
