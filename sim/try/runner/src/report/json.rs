@@ -80,8 +80,11 @@ pub fn json(
     simulated: Option<&Scenario>,
     out: &mut (impl io::Write + ?Sized),
 ) -> io::Result<()> {
+    let mut run = RunReport::new(&trial.scenario, &trial.outcome);
+    // That reason is about one run of the built-in shop. The trial's level has the last word.
+    run.untested = run.untested.filter(|_| trial.level() == Level::NotJudged);
     let report = TrialReport {
-        run: RunReport::new(&trial.scenario, &trial.outcome),
+        run,
         level: trial.level(),
         groups: &trial.context.groups,
         warnings: &trial.warnings,
