@@ -43,6 +43,7 @@ pub(super) fn settings(
     }
     settings.stock =
         arguments.stock.or(saved.map(|_| settings.stock)).unwrap_or(settings.usual_stock());
+    settings.names_stock = arguments.stock.is_some();
     settings.seed = arguments
         .seeds
         .as_ref()

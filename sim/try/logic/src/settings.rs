@@ -15,6 +15,8 @@ pub struct Settings {
     pub servers: Servers,
     /// Whether the number of items in the shop differs from the default.
     pub has_own_stock: bool,
+    /// Whether the user has asked for that stock. A saved plan has one in any case.
+    pub names_stock: bool,
     /// A run lasts no longer than this.
     pub limit: Duration,
     /// Whether `limit` counts from the first grant, and grows by the time that the faults need.
@@ -44,6 +46,12 @@ pub struct Servers {
     pub has_stand_in: bool,
     /// `None` unless the servers are a simulated Redis.
     pub persistence: Option<Persistence>,
+    /// Whether the user has chosen their kind, their release or one of their settings.
+    pub is_chosen: bool,
+    /// Whether Redis evicts keys when its memory is full.
+    pub can_evict: bool,
+    /// A sentence about each setting that cannot have an effect.
+    pub misplaced: Vec<String>,
 }
 
 /// What Redis keeps on its disk.

@@ -8,7 +8,7 @@ use fencepost_core::note::Name;
 use fencepost_core::shop::Fencing;
 use fencepost_redis::model::SavePoints;
 use fencepost_redis::model::address::REDIS_PORT;
-use fencepost_redis::model::server::{Persistence, RedisSettings};
+use fencepost_redis::model::server::{MaxmemoryPolicy, Persistence, RedisSettings};
 use fencepost_scenario::own::OwnRecipe;
 use fencepost_scenario::scenario::{Backend, Recipe, Scenario};
 use fencepost_try_logic::log::{LockState, ShopUse};
@@ -72,6 +72,9 @@ pub struct Settings {
     /// Whether fencepost may choose the release, since neither the user nor a saved plan has.
     #[doc(hidden)]
     pub picks_release: bool,
+    /// Whether the user has given `--stock`.
+    #[doc(hidden)]
+    pub names_stock: bool,
     /// A shell command that sends requests to the copies. It needs virtual time.
     #[doc(hidden)]
     pub load: Option<OsString>,
@@ -108,6 +111,7 @@ impl Settings {
             redis_port: None,
             has_limits: false,
             picks_release: false,
+            names_stock: false,
             load: None,
             workers: Vec::new(),
             date: None,
@@ -281,8 +285,14 @@ impl Settings {
                 real: self.servers.iter().map(|it| it.name.clone()).collect(),
                 has_stand_in: self.with.is_some(),
                 persistence: self.backend.redis().filter(|_| self.with.is_none()).map(persistence),
+                is_chosen: self.backend != Self::new(Vec::new()).backend,
+                can_evict: self.backend.redis().is_some_and(|it| {
+                    it.maxmemory_bytes > 0 && it.maxmemory_policy != MaxmemoryPolicy::NoEviction
+                }),
+                misplaced: scenario.misplaced_settings(),
             },
             has_own_stock: self.stock != self.usual_stock(),
+            names_stock: self.names_stock,
             limit: self.limit,
             limit_follows_lease: self.limit_follows_lease,
             max_wait: self.max_wait,

@@ -377,12 +377,6 @@ fn each_blind_spot_and_misuse_has_one_warning() {
             "pytest needs `-s`",
         ),
         (&settings(), SOUND, |it| it.host.shares_data = true, "Without `--setup`"),
-        (
-            &Settings { has_own_stock: true, ..settings() },
-            NO_SHOP,
-            |_| {},
-            "`--stock` had no effect",
-        ),
         (&verified, NO_SHOP, |_| {}, "five points of a hold"),
         (
             &verified,

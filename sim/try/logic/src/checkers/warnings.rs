@@ -121,10 +121,6 @@ fn blind_spots(settings: &Settings, log: &Log) -> impl Iterator<Item = String> {
                  order. Send the token with the read too: `GET /stock?token=12`.",
         ),
         (
-            settings.has_own_stock && !shop.is_used,
-            "`--stock` had no effect, because no copy used the shop.",
-        ),
-        (
             log.host.leaves_data() && !settings.has_setup,
             "Without `--setup`, each run begins with the data that the last one has left.",
         ),

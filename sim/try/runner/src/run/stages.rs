@@ -160,8 +160,7 @@ impl<'t> Stages<'t> {
             verification: self.verification,
             span,
             host: Host {
-                warnings: [Vec::from_iter(picked), scenario.misplaced_settings(), host.warnings]
-                    .concat(),
+                warnings: [Vec::from_iter(picked), host.warnings].concat(),
                 ..host
             },
         })
