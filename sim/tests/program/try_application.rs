@@ -116,7 +116,8 @@ fn each_command_is_stopped_before_it_leaves_the_run_and_learns_what_the_model_la
         let outside = said(&format!("ADDRESS={address} $APP send PING"));
         assert!(outside.contains(&format!("`{option}` talks to {address}")), "{outside}");
         for end in ["true", "false"] {
-            let options = format!("--time virtual --faults none {option} '$APP send PFADD a b; {end}'");
+            let options =
+                format!("--time virtual --faults none {option} '$APP send PFADD a b; {end}'");
             let output = tried(&options, program, &[]);
             assert_eq!(output.status.code(), Some(4), "{options}: {output:?}");
             assert!(stdout(&output).contains("lacks `PFADD`"), "{options}: {output:?}");

@@ -77,7 +77,17 @@ pub(crate) struct Context {
 impl Trial {
     pub(crate) fn of(answer: Answer, settings: Arc<Settings>) -> Self {
         let Answer {
-            run, causes, doubts, warnings, evidence, groups, extent, gap, has_deploy, has_hanging_call, ..
+            run,
+            causes,
+            doubts,
+            warnings,
+            evidence,
+            groups,
+            extent,
+            gap,
+            has_deploy,
+            has_hanging_call,
+            ..
         } = answer.with_provisos();
         let (log, secrets) = (&run.log, Arc::new(Secrets::of(&run.log)));
         let (scenario, mut shown) = (scenario(&run, &settings, &secrets), log.run.clone());
@@ -178,7 +188,8 @@ impl Trial {
     #[doc(hidden)]
     pub fn cannot_work(&self) -> bool {
         let log = self.log();
-        log.observations.unsupported.is_some() || log.failing_request().is_some() && (!self.has_failed() || log.has_done_nothing())
+        log.observations.unsupported.is_some()
+            || log.failing_request().is_some() && (!self.has_failed() || log.has_done_nothing())
     }
 
     /// Returns how bad the result is. A run that has not failed and is not conclusive is not judged.

@@ -11,7 +11,9 @@ use std::time::Duration;
 use fencepost_scenario::scenario::Backend;
 use fencepost_serve::processes::reaper::Reaper;
 use fencepost_serve::{self as serve, ServeError};
-use fencepost_try_logic::checkers::{Doubt, check, excused, has_nothing_to_judge, long_computation, unsupported};
+use fencepost_try_logic::checkers::{
+    Doubt, check, excused, has_nothing_to_judge, long_computation, unsupported,
+};
 use fencepost_try_logic::log::{End, Log, Reads, Verification};
 use fencepost_try_logic::plan::{Faults, Plan};
 use fencepost_try_logic::strategy::{Answer, Judged, learn_reading};
@@ -280,10 +282,7 @@ impl Trials {
         let (Some(failed), Some(Reads { changed_file, server })) = (failed, reads) else {
             return Ok(None);
         };
-        if log.span.end == End::Interrupted
-            || has_nothing_to_judge(log)
-            || log.is_hindered()
-        {
+        if log.span.end == End::Interrupted || has_nothing_to_judge(log) || log.is_hindered() {
             return Ok(None);
         }
         if !server {

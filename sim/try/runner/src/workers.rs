@@ -159,7 +159,8 @@ impl Workers<'_> {
     ) -> Result<Margins, TrialError> {
         let first = &mut first.clone();
         self.trials.excuse(first);
-        let mut found = strategy::margins(self, &first.run, assumed.for_search(), only).map_err(own)?;
+        let mut found =
+            strategy::margins(self, &first.run, assumed.for_search(), only).map_err(own)?;
         let unsupported = self.trials.program.unsupported();
         found.doubts.extend(unsupported.filter(|it| !found.doubts.contains(it)));
         Ok(Margins::of(found, first, assumed))

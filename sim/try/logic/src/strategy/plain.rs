@@ -33,7 +33,8 @@ pub fn plain(
         set_outages(&mut answer, Level::NotJudged, Some(reason.to_owned()));
         return Ok(answer);
     }
-    let answer = with_outages(runner, first, limits, &then.with(Faults::InHolds(outages.to_vec())), answer)?;
+    let answer =
+        with_outages(runner, first, limits, &then.with(Faults::InHolds(outages.to_vec())), answer)?;
     match answer.run.findings.rank() > (true, Level::Overlaps) || runner.is_stopped() {
         true => Ok(answer),
         false => with_hanging_call(runner, first, limits, answer),

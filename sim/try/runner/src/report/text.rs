@@ -314,11 +314,14 @@ fn not_tried(trial: &Trial) -> Vec<String> {
     groups
         .chain(trial.context.gap.map(str::to_owned))
         .chain(by_name.then(|| {
-            let deploy = if trial.context.has_deploy { "the wait after a deploy" } else { "a deploy" };
+            let deploy =
+                if trial.context.has_deploy { "the wait after a deploy" } else { "a deploy" };
             let comma = if trial.context.has_deploy { "," } else { "" };
             match trial.context.has_hanging_call {
                 true => format!("{deploy}: run `--faults sigterm` too"),
-                false => format!("{deploy}{comma} and a call that hangs: run `--faults sigterm,no-answer` too"),
+                false => format!(
+                    "{deploy}{comma} and a call that hangs: run `--faults sigterm,no-answer` too"
+                ),
             }
         }))
         .collect()

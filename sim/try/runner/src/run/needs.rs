@@ -54,7 +54,10 @@ impl Application<'_> {
     }
 
     /// Fails if fencepost has to pick another release. Returns the warning about one that it has picked.
-    pub fn check_release(&self, lacked: Option<&Unsupported>) -> Result<Option<String>, TrialError> {
+    pub fn check_release(
+        &self,
+        lacked: Option<&Unsupported>,
+    ) -> Result<Option<String>, TrialError> {
         match (self.settings.backend.version(), lacked) {
             _ if !self.settings.picks_release => Ok(None),
             (Some(picked), _) => Ok(Some(format!(

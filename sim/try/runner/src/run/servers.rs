@@ -239,7 +239,10 @@ impl<'s> Servers<'s> {
         let (of_redis, others): (Vec<_>, Vec<_>) =
             requests.partition(|it| it.starts_with(b"*") && it.ends_with(b"\r\n"));
         let inline = others.iter().flat_map(|it| keys_in_inline_commands(it));
-        [keys_in_commands(&of_redis.concat()).chain(inline).collect(), words_of(&others.join(&b' '))]
+        [
+            keys_in_commands(&of_redis.concat()).chain(inline).collect(),
+            words_of(&others.join(&b' ')),
+        ]
     }
 
     /// Fails if a server has refused a login that it will accept in the next run.

@@ -159,10 +159,7 @@ impl<'t> Stages<'t> {
             copies: copies.processes.into_iter().map(|it| it.report()).collect(),
             verification: self.verification,
             span,
-            host: Host {
-                warnings: [Vec::from_iter(picked), host.warnings].concat(),
-                ..host
-            },
+            host: Host { warnings: [Vec::from_iter(picked), host.warnings].concat(), ..host },
         })
     }
 

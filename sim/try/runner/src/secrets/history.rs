@@ -9,36 +9,64 @@ use fencepost_core::message::Message;
 use fencepost_core::note::{Name, Note};
 use fencepost_protocols::{HIDDEN, Secrecy, secrecy_of_arguments};
 use fencepost_redis::model::cluster::Body;
-use fencepost_redis::model::resp::Reply;
+use fencepost_redis::model::resp::{CommandDecoder, Reply};
 use fencepost_world::history::History;
 
+use super::scripts::Scripts;
 use super::znodes::Hider;
 use super::{Secrets, hidden_in_document};
 use crate::readable::shortened;
+use crate::servers::wire::Chunk;
 
-/// Returns the values that the copies and the user's commands have stored in Redis under the name of a secret.
-pub fn secret_values(history: &History) -> BTreeSet<String> {
-    let commands = history.messages().iter().filter_map(|it| match &it.message {
-        Message::Redis(words) => Some(&words[..]),
-        _ => None,
-    });
-    let mut all = BTreeSet::new();
-    for words in BTreeSet::from_iter(commands) {
-        let words = Vec::from_iter(words.iter().map(|it| String::from_utf8_lossy(it).into_owned()));
-        let Some((name, arguments)) = words.split_first() else { continue };
-        let values =
-            arguments.iter().zip(secrecy_of_arguments(&name.to_ascii_lowercase(), arguments));
-        // A counter under such a key must not hide each equal number.
-        all.extend(
-            values
-                .filter(|it| {
-                    it.1.covers(it.0)
-                        && (Secrecy::Likely.covers(it.0) || it.0.len() >= super::UNIQUE)
-                })
-                .map(|it| it.0.clone()),
-        );
+/// The values that the copies and the user's commands have stored in Redis under the name of a secret.
+#[derive(Clone, Debug, Default)]
+pub struct Stored {
+    pub by_commands: BTreeSet<String>,
+    /// The arguments that a script may have stored so.
+    pub by_scripts: BTreeSet<String>,
+}
+
+impl Stored {
+    fn has(&self, value: &str) -> bool {
+        self.by_commands.contains(value) || self.by_scripts.contains(value)
     }
-    all
+
+    pub fn of(history: &History) -> Self {
+        // A counter under such a key must not hide each equal number.
+        let secret = |(value, secrecy): (&String, Secrecy)| {
+            let is_distinct = Secrecy::Likely.covers(value) || value.len() >= super::UNIQUE;
+            (secrecy.covers(value) && is_distinct).then(|| value.clone())
+        };
+        let commands = commands(history);
+        let (mut all, scripts) = (Self::default(), Scripts::among(&commands));
+        for words in &commands {
+            let Some((name, arguments)) = words.split_first() else { continue };
+            let secrecies = secrecy_of_arguments(&name.to_ascii_lowercase(), arguments);
+            all.by_commands.extend(arguments.iter().zip(secrecies).filter_map(secret));
+            all.by_scripts.extend(scripts.arguments(words).into_iter().filter_map(secret));
+        }
+        all
+    }
+}
+
+/// Returns the distinct commands to the Redis of the run, and to each Redis among the servers of `--with`.
+fn commands(history: &History) -> Vec<Vec<String>> {
+    let (mut all, mut decoders) = (BTreeSet::new(), BTreeMap::new());
+    for sent in history.messages() {
+        if let Message::Redis(words) = &sent.message {
+            all.insert(words.clone());
+        } else if let Some(chunk) = sent.message.get::<Chunk>().filter(|it| it.request.is_some()) {
+            let is_resp = chunk.bytes.starts_with(b"*");
+            let entry = decoders
+                .entry(sent.connection)
+                .or_insert_with(|| is_resp.then(CommandDecoder::default));
+            let Some(decoder) = entry else { continue };
+            decoder.feed(&chunk.bytes);
+            all.extend(std::iter::from_fn(|| decoder.next_command().ok()?.map(Arc::from)));
+        }
+    }
+    let text = |word: &Bytes| String::from_utf8_lossy(word).into_owned();
+    all.iter().map(|words| words.iter().map(text).collect()).collect()
 }
 
 /// Returns each word that a client has sent to Redis, and the path of each znode, in the order of the run.
@@ -58,15 +86,13 @@ pub fn words(history: &History) -> Vec<String> {
 
 impl Secrets {
     pub fn hide_in(&self, history: &mut History) {
-        let words =
-            Words { secrets: self, stored: secret_values(history), done: RefCell::default() };
+        let words = Words { secrets: self, done: RefCell::default() };
         history.rewrite(&|it| words.message(it), &|it| words.note(it));
     }
 }
 
 struct Words<'s> {
     secrets: &'s Secrets,
-    stored: BTreeSet<String>,
     /// A polling client sends the same words very often.
     done: RefCell<BTreeMap<Bytes, Bytes>>,
 }
@@ -76,7 +102,7 @@ impl Words<'_> {
         let hide = || {
             let text = String::from_utf8_lossy(word);
             match self.secrets.hidden(&text) {
-                _ if self.stored.contains(&*text) && !self.secrets.lock_keys.contains(&*text) => {
+                _ if self.secrets.stored.has(&text) && !self.secrets.lock_keys.contains(&*text) => {
                     HIDDEN.into()
                 }
                 hidden if hidden == text => word.clone(),

@@ -9,6 +9,7 @@
 mod history;
 mod logins;
 mod places;
+mod scripts;
 mod shapes;
 mod znodes;
 
@@ -97,6 +98,7 @@ pub fn learn_from(command: &[OsString], scripts: impl Iterator<Item = String>) {
 pub struct Secrets {
     /// The secrets that the programs have printed, written or read.
     seen: BTreeSet<String>,
+    stored: history::Stored,
     /// These stay readable behind a name such as `key`.
     lock_keys: BTreeSet<String>,
     /// A number for each value that its shape hides. Without it, the locks of two users would look like one.
@@ -108,7 +110,8 @@ impl Secrets {
         let keys = log.lock_keys().into_iter().map(str::to_owned);
         let mut secrets =
             Self { lock_keys: keys.chain(log.lock.keys.clone()).collect(), ..Self::default() };
-        let mut seen = history::secret_values(&log.run.history);
+        secrets.stored = history::Stored::of(&log.run.history);
+        let mut seen = &secrets.stored.by_commands | &secrets.stored.by_scripts;
         for Exchange { request, reply, .. } in &log.traffic.exchanges {
             let cells = reply
                 .iter()
@@ -155,6 +158,10 @@ impl Secrets {
 
     fn known_in(&self, text: &str) -> Vec<Range<usize>> {
         let mut known = [places_of(&given(), text), places_of(&self.seen, text)].concat();
+        // A value that is a usual word too is hidden only in the call of a script.
+        if text.to_ascii_lowercase().contains("eval") {
+            known.extend(places_of(&self.stored.by_scripts, text));
+        }
         known.retain(|it| !self.lock_keys.contains(&text[it.clone()]));
         known
     }
