@@ -146,6 +146,37 @@ fn a_gate_on_sentinel_has_a_failover_unless_it_names_its_faults() {
     assert!(has_passed, "{text}");
 }
 
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_gate_has_the_long_faults_of_a_plain_try_unless_it_narrows_them() {
+    const LIMITS: &str = "LIMITS_OF_PLAIN_GATE";
+    if let Ok(limits) = env::var(LIMITS) {
+        let gate = Gate::new(|| seller(&["work"])).setup(|| seller(&["fill"]));
+        let gate = gate.verify(|| seller(&["books"])).option("copies", 2);
+        return if limits == "none" { gate } else { gate.option("assume", limits) }.must_hold();
+    }
+    let (text, has_passed) = as_user((LIMITS, "none"));
+    assert!(!has_passed && text.contains("long-delays: loses-data"), "{text}");
+    let (text, has_passed) = as_user((LIMITS, "everyday"));
+    assert!(has_passed, "{text}");
+}
+
+#[test]
+fn a_gate_leads_the_usual_port_to_its_redis() {
+    const PORT: &str = "PORT_OF_GATE";
+    if let Ok(port) = env::var(PORT) {
+        let work = || {
+            let mut seller = Command::new("python3");
+            seller.arg("-S").arg(worker_path().with_file_name("seller.py")).arg("work");
+            seller.env("REDIS_URL", format!("redis://127.0.0.1:{port}")).status().map(drop)
+        };
+        let gate = Gate::new(work).setup(|| seller(&["fill"])).verify(|| seller(&["books"]));
+        return gate.option("copies", 2).option("faults", "none").must_hold();
+    }
+    let (text, has_passed) = as_user((PORT, "6379"));
+    assert!(has_passed, "{text}");
+}
+
 /// Returns the ids of a process and of its descendants.
 fn family(process: &str) -> Vec<String> {
     let parent = format!("\nPPid:\t{process}\n");

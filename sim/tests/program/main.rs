@@ -25,6 +25,7 @@ mod stored_files;
 mod try_application;
 mod try_defaults;
 mod try_files;
+mod try_inconclusive;
 mod try_outside;
 mod try_own_doing;
 mod try_plans;

@@ -481,6 +481,19 @@ fn no_report_has_a_key_a_token_or_a_cookie_and_each_keeps_the_lock() {
 }
 
 #[test]
+fn no_page_has_an_argument_that_a_script_stores_under_a_secret_name() {
+    let program = "$APP send EVAL \"redis.call('HSET', KEYS[1], 'password', ARGV[1])\" 1 user:8 ${M}word; \
+        $APP send EVAL \"redis.call('HSET', KEYS[1], unpack(ARGV))\" 1 user:9 api_key ${M}9; \
+        $APP send EVAL \"redis.call('HSET', KEYS[1], 'name', ARGV[1])\" 1 user:9 ${N}; echo fencepost: acquired";
+    for servers in ["", "--with redis"] {
+        let options = format!("--faults none --format html {servers}");
+        let output = tried(&options, program, &[("M", "madeup"), ("N", "readable-7")]);
+        let page = stdout(&output);
+        assert!(page.contains("readable-7") && !page.contains("madeup"), "{servers}: {page}");
+    }
+}
+
+#[test]
 fn a_failed_start_has_its_first_and_last_lines_and_the_variables() {
     let fails = "printf \"the %s\\n\" cause; seq -f \"  frame %g\" 70; false";
     for (options, program) in [(&*format!("--setup '{fails}'"), HOLD), ("", fails)] {

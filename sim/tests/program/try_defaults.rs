@@ -15,7 +15,7 @@ use super::{folder, json, stdout};
 const WORKER: &str = "left = 1\nwhile left:\n BEFORE\n lock = client.lock('lock', 3); lock.acquire(); ACQUIRED\n \
     left = sell(0.2); RELEASED; lock.release()\n AFTER\n time.sleep(0.15)";
 
-fn worker(before: &str, after: &str, has_lines: bool) -> String {
+pub fn worker(before: &str, after: &str, has_lines: bool) -> String {
     let line = |word| if has_lines { format!("print('fencepost: {word}')") } else { "pass".into() };
     let text = WORKER.replace("BEFORE", before).replace("AFTER", after);
     text.replace("ACQUIRED", &line("acquired")).replace("RELEASED", &line("released"))
@@ -38,7 +38,7 @@ fn sale(options: &str, design: &str) -> Value {
 }
 
 /// Tries a program that gets `setup`, `verify` or `work` as `command`, and has a `client` of Redis.
-fn own_program(name: &str, options: &[&str], text: &str) -> Value {
+pub fn own_program(name: &str, options: &[&str], text: &str) -> Value {
     let folder = folder(name);
     let head = "import os, sqlite3, sys, time, minimal\ncommand = sys.argv[1]\n\
         client = minimal.from_url(os.environ['REDIS_URL'], 5)\n";
@@ -110,6 +110,53 @@ fn a_verify_passes_only_if_it_reads_a_key_that_the_copies_wrote() {
         let report = answer(tried(&read(key)).env("PYTHONPATH", "../../../tests/real/gate"));
         assert_eq!(report["level"], level, "{key}: {report:#}");
     }
+}
+
+#[test]
+fn a_server_whose_protocol_only_looks_like_redis_gets_its_verdict() {
+    for (server, verify, work, level) in [
+        ("server", "python3 -S counter.py verify", "locked", "holds"),
+        ("server bare", "python3 -S counter.py verify", "locked", "holds"),
+        ("server", "python3 -S counter.py verify", "unlocked", "loses-data"),
+        ("server", "python3 -S seller.py fill", "locked", "not-judged"),
+    ] {
+        let report = answer(&mut tried(&format!(
+            "--faults none --with 'counter:47311=python3 -S counter.py {server}' --verify '{verify}' -- python3 -S counter.py {work}"
+        )));
+        assert_eq!(report["level"], level, "{server}, {verify}, {work}: {report:#}");
+        assert!(level == "not-judged" || report.get("untested").is_none(), "{report:#}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_plain_try_finds_a_watchdog_that_renews_for_a_hung_holder() {
+    let text = "
+import threading
+orders = minimal.from_url('redis://127.0.0.1:27180', TIMEOUT)
+if command == 'setup': orders.command('SET', 'sold', 0); sys.exit()
+if command == 'verify': orders.command('GET', 'sold'); sys.exit()
+def renew(lock, done):
+    script = \"if redis.call('GET', KEYS[1]) == ARGV[1] then redis.call('PEXPIRE', KEYS[1], 9000) end\"
+    while not done.wait(3):
+        try: client.eval(script, 1, 'lock', lock.me)
+        except OSError: pass
+for _ in range(40):
+    lock, done = client.lock('lock', 9), threading.Event()
+    try:
+        while not lock.acquire(0): time.sleep(1)
+        threading.Thread(target=renew, args=[lock, done], daemon=True).start()
+        try: time.sleep(0.1); orders.command('INCR', 'sold')
+        finally: lock.release()
+    except OSError: pass
+    done.set(); time.sleep(1)";
+    let orders = "--with=orders:27180=redis-server --port 27180 --bind 127.0.0.1 --dir {data}";
+    let report = own_program("hangs", &[orders], &text.replace("TIMEOUT", "None"));
+    assert_eq!(report["collision"]["mistake"], "no-timeout", "{report:#}");
+    assert_eq!(report["groups"][0]["level"], "holds", "{report:#}");
+    assert_eq!(report["groups"][2]["level"], "gets-stuck", "{report:#}");
+    let report = own_program("hangs", &[orders], &text.replace("TIMEOUT", "5"));
+    assert_eq!(report["level"], "holds", "{report:#}");
 }
 
 #[test]
