@@ -91,13 +91,17 @@ fn a_setting_without_effect_is_no_pass() {
     let evicts = "--set=maxmemory=10mb --set=maxmemory-policy=allkeys-lru";
     for (options, cause) in [
         ("--stock=50", "`--stock` had no effect"),
-        ("--stock=50 --seeds=2", "`--stock` had no effect"),
         ("--set=maxmemory-policy=allkeys-lru", "has no effect without `maxmemory`"),
         (evicts, "never evicted"),
     ] {
         assert_inconclusive(&run(options), cause);
     }
     assert_eq!(run("--stock=10 --set=maxmemory=10mb")["level"], "holds");
+    let hunt = code(
+        "--faults none --seeds 2 --set maxmemory-policy=allkeys-lru",
+        &worker("pass", "pass", true),
+    );
+    assert_inconclusive(&hunt, "has no effect without `maxmemory`");
     let fills = "client.command('SET', os.urandom(8).hex(), 'x' * 900_000, 'EX', 1)";
     let options = "--faults none --set maxmemory=3mb --set maxmemory-policy=volatile-ttl";
     let report = code(options, &worker("pass", fills, true));

@@ -164,6 +164,10 @@ impl Codec for Translated {
         translate(&mut out[start..], &self.pairs);
         Ok(())
     }
+
+    fn take_unsupported(&mut self) -> Option<String> {
+        self.codec.take_unsupported()
+    }
 }
 
 /// Replaces the ports in a message that names an address of this host.
