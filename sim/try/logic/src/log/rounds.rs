@@ -280,10 +280,12 @@ impl Played {
         // A job that is broken off may be the only one with work to do.
         let is_broken_off =
             !round.is_delay() && self.job.is_none_or(|it| jobs.all[it].work.is_none());
+        // A delay can make a client time out after its write has taken effect. Its job then skips its other writes.
+        let has_written = self.job.is_some_and(|it| !jobs.all[it].writes.is_empty());
         // The piece was not the last one if a further job has found work after the fault.
         let was_last_piece =
             || self.worked(round, jobs).skip(1).all(|it| Some(it.began) <= self.healed);
-        (self.has_seen_work(round, jobs) || is_broken_off)
+        (self.has_seen_work(round, jobs) || is_broken_off || has_written)
             && (!round.is_last_piece || was_last_piece())
     }
 

@@ -127,6 +127,17 @@ fn a_round_counts_only_if_another_copy_has_come_for_its_item() {
 }
 
 #[test]
+fn a_pause_at_the_last_item_counts_if_the_job_timed_out_after_its_write() {
+    for has_written in [true, false] {
+        let (played, mut log, rounds) = crash("2 misses 7", 9);
+        let played = Played { healed: Some(at(1_000)), ..played };
+        let round = Round { row: PAUSE, is_last_piece: true, ..rounds.list[0].clone() };
+        log.rounds.jobs.all[0].writes.extend(has_written.then_some(1));
+        assert_eq!(played.has_met(&round, &log.rounds.jobs, &rounds.workload), has_written);
+    }
+}
+
+#[test]
 fn an_item_whose_work_may_have_run_out_is_not_sold_out_if_a_job_sells_it() {
     for (later, ran_out, may_be_sold_out) in [
         ("2 misses 7", Some(at(5)), true),
