@@ -44,7 +44,7 @@ fn must_fail_with(gate: Gate<'_>, words: &str) {
 async fn with_deadpool() -> Outcome {
     let config = deadpool_redis::Config::from_url(var("REDIS_URL")?);
     let pool = config.create_pool(Some(deadpool_redis::Runtime::Tokio1))?;
-    until_sold_out(async || Ok(tokio_shop::buy(&mut pool.get().await?).await?)).await
+    until_sold_out(async || Ok(tokio_shop::buy_unfenced(&mut pool.get().await?).await?)).await
 }
 
 #[test]
@@ -55,6 +55,21 @@ fn deadpool_survives_a_crash() {
 #[test]
 fn deadpool_oversells_after_a_long_pause() {
     must_fail_with(with_books(gate(with_deadpool, "pause")), "loses-data");
+}
+
+#[tokio::main(flavor = "current_thread")]
+async fn on_one_thread() -> Outcome {
+    until_sold_out(async || {
+        let mut redis = client().get_multiplexed_async_connection().await?;
+        Ok(tokio_shop::buy_unfenced(&mut redis).await?)
+    })
+    .await
+}
+
+/// On this runtime, a pause of 1 s makes the write of the last item time out, although it takes effect.
+#[test]
+fn one_thread_survives_everyday_faults() {
+    with_books(Gate::new(on_one_thread).option("--assume", "everyday")).must_hold();
 }
 
 #[tokio::main]
@@ -115,7 +130,10 @@ async fn postgres() -> Outcome<tokio_postgres::Client> {
 
 #[tokio::main]
 async fn create_table() -> Outcome {
-    Ok(postgres().await?.batch_execute("CREATE TABLE stock AS SELECT 30 items, 0 sold").await?)
+    Ok(postgres()
+        .await?
+        .batch_execute("CREATE TABLE stock AS SELECT 30 items, 0 sold, 0::bigint token")
+        .await?)
 }
 
 #[tokio::main]
@@ -152,6 +170,40 @@ fn postgres_with_a_row_lock_survives_a_crash() {
 #[test]
 fn postgres_without_a_lock_oversells() {
     must_fail_with(on_postgres(|| with_postgres("SELECT items FROM stock")), "took no lock");
+}
+
+/// The lock is in Redis. PostgreSQL refuses the write of a holder that another one has overtaken.
+#[tokio::main]
+async fn with_token() -> Outcome {
+    const READ: &str = "UPDATE stock SET token = token + 1 RETURNING items, token";
+    const WRITE: &str = "UPDATE stock SET items = $1, sold = sold + 1 WHERE token = $2";
+    let sell = async || -> Outcome<bool> {
+        let database = postgres().await?;
+        let row = database.query_one(READ, &[]).await?;
+        let (left, token): (i32, i64) = (row.get(0), row.get(1));
+        sleep(WORK).await;
+        if left > 0 {
+            database.execute(WRITE, &[&(left - 1), &token]).await?;
+        }
+        Ok(left > 0)
+    };
+    let order = async || -> Outcome<bool> {
+        let manager = rslock::LockManager::new(vec![var("REDIS_URL")?]);
+        let lock = manager.lock("lock:stock", Duration::from_secs(10)).await?;
+        let is_left = sell().await;
+        manager.unlock(&lock).await;
+        is_left
+    };
+    while order().await.unwrap_or(true) {
+        sleep(WORK).await;
+    }
+    Ok(())
+}
+
+#[test]
+fn a_token_of_the_database_survives_the_default_faults() {
+    let gate = Gate::new(with_token).option("--copies", 2).option("--with", "postgres");
+    gate.setup(create_table).verify(check_table).must_hold();
 }
 
 #[test]

@@ -31,6 +31,12 @@ fn a_release_before_the_write_oversells() {
 }
 
 #[test]
+fn a_restart_of_redis_oversells() {
+    let failure = gate(|| sell_all(buy)).must_fail();
+    assert!(failure.story().contains("restart"), "{failure}");
+}
+
+#[test]
 fn the_fixed_order_holds() {
-    gate(|| sell_all(buy)).must_hold();
+    gate(|| sell_all(buy)).option("--set", "backend.persistence=aof-always").must_hold();
 }
