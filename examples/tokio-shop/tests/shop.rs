@@ -33,7 +33,7 @@ fn a_release_before_the_write_oversells() {
 #[test]
 fn a_restart_of_redis_oversells() {
     let failure = gate(|| sell_all(buy)).must_fail();
-    assert!(failure.story().contains("restart"), "{failure}");
+    assert!(failure.story().contains("a crashed server"), "{failure}");
 }
 
 #[test]

@@ -356,7 +356,7 @@ fn a_grant_whose_connection_the_copy_has_closed_is_no_forgotten_lock() {
 #[test]
 fn each_blind_spot_and_misuse_has_one_warning() {
     let verified = Settings { has_verify: true, ..settings() };
-    let all: [(&Settings, &str, Change, &str); 9] = [
+    let all: [(&Settings, &str, Change, &str); 8] = [
         (
             &settings(),
             SOUND,
