@@ -115,8 +115,13 @@ fn each_command_is_stopped_before_it_leaves_the_run_and_learns_what_the_model_la
         };
         let outside = said(&format!("ADDRESS={address} $APP send PING"));
         assert!(outside.contains(&format!("`{option}` talks to {address}")), "{outside}");
-        let lacking = said("$APP send PFADD a b; true");
-        assert!(lacking.contains(option) && lacking.contains("--with redis-server"), "{lacking}");
+        for end in ["true", "false"] {
+            let options =
+                format!("--time virtual --faults none {option} '$APP send PFADD a b; {end}'");
+            let output = tried(&options, program, &[]);
+            assert_eq!(output.status.code(), Some(4), "{options}: {output:?}");
+            assert!(stdout(&output).contains("lacks `PFADD`"), "{options}: {output:?}");
+        }
     }
     assert!(own.accept().is_err());
 }
@@ -472,6 +477,19 @@ fn no_report_has_a_key_a_token_or_a_cookie_and_each_keeps_the_lock() {
         let all = [stdout(&output), stderr(&output)].concat();
         assert!(all.contains("key=sku-12345 fence token=41"), "{format}: {all}");
         assert_eq!(all.split("made-up").nth(1).and_then(|it| it.get(..40)), None, "{format}");
+    }
+}
+
+#[test]
+fn no_page_has_an_argument_that_a_script_stores_under_a_secret_name() {
+    let program = "$APP send EVAL \"redis.call('HSET', KEYS[1], 'password', ARGV[1])\" 1 user:8 ${M}word; \
+        $APP send EVAL \"redis.call('HSET', KEYS[1], unpack(ARGV))\" 1 user:9 api_key ${M}9; \
+        $APP send EVAL \"redis.call('HSET', KEYS[1], 'name', ARGV[1])\" 1 user:9 ${N}; echo fencepost: acquired";
+    for servers in ["", "--with redis"] {
+        let options = format!("--faults none --format html {servers}");
+        let output = tried(&options, program, &[("M", "madeup"), ("N", "readable-7")]);
+        let page = stdout(&output);
+        assert!(page.contains("readable-7") && !page.contains("madeup"), "{servers}: {page}");
     }
 }
 

@@ -63,6 +63,7 @@ pub(crate) struct Context {
     pub extent: Option<String>,
     pub gap: Option<&'static str>,
     pub has_deploy: bool,
+    pub has_hanging_call: bool,
     /// Whether a second run in virtual time had the same digest. `None` without such a run.
     pub replays: Option<bool>,
     pub evidence: Evidence,
@@ -76,7 +77,17 @@ pub(crate) struct Context {
 impl Trial {
     pub(crate) fn of(answer: Answer, settings: Arc<Settings>) -> Self {
         let Answer {
-            run, causes, doubts, warnings, evidence, groups, extent, gap, has_deploy, ..
+            run,
+            causes,
+            doubts,
+            warnings,
+            evidence,
+            groups,
+            extent,
+            gap,
+            has_deploy,
+            has_hanging_call,
+            ..
         } = answer.with_provisos();
         let (log, secrets) = (&run.log, Arc::new(Secrets::of(&run.log)));
         let (scenario, mut shown) = (scenario(&run, &settings, &secrets), log.run.clone());
@@ -102,6 +113,7 @@ impl Trial {
                 extent,
                 gap,
                 has_deploy,
+                has_hanging_call,
                 replays: None,
                 evidence,
                 notes: Vec::new(),
@@ -172,11 +184,12 @@ impl Trial {
         !self.has_failed() && self.is_conclusive()
     }
 
-    /// Whether one kind of request has always failed, so that further runs would show nothing.
+    /// Whether the servers lack a command or one kind of request has always failed, so that further runs would show nothing.
     #[doc(hidden)]
     pub fn cannot_work(&self) -> bool {
         let log = self.log();
-        log.failing_request().is_some() && (!self.has_failed() || log.has_done_nothing())
+        log.observations.unsupported.is_some()
+            || log.failing_request().is_some() && (!self.has_failed() || log.has_done_nothing())
     }
 
     /// Returns how bad the result is. A run that has not failed and is not conclusive is not judged.

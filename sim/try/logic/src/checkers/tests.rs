@@ -113,8 +113,8 @@ fn a_run_that_could_not_have_shown_a_failure_is_not_judged() {
         ),
         (
             "0 1 SET / 0 1 acquired / 0 2 SET",
-            |it| "XADD".clone_into(&mut it.observations.refusal.get_or_insert_default().error),
-            "refused a command (XADD)",
+            |it| "XADD".clone_into(&mut it.observations.unsupported.get_or_insert_default().name),
+            "lacks XADD",
         ),
         (SOUND, |it| it.copies.iter_mut().for_each(|it| it.failed = true), "Every copy ended"),
         (SOUND, |it| it.observations.escaped = Some(1), "buyer-2 acted during its pause"),
@@ -356,7 +356,7 @@ fn a_grant_whose_connection_the_copy_has_closed_is_no_forgotten_lock() {
 #[test]
 fn each_blind_spot_and_misuse_has_one_warning() {
     let verified = Settings { has_verify: true, ..settings() };
-    let all: [(&Settings, &str, Change, &str); 9] = [
+    let all: [(&Settings, &str, Change, &str); 8] = [
         (
             &settings(),
             SOUND,
@@ -377,12 +377,6 @@ fn each_blind_spot_and_misuse_has_one_warning() {
             "pytest needs `-s`",
         ),
         (&settings(), SOUND, |it| it.host.shares_data = true, "Without `--setup`"),
-        (
-            &Settings { has_own_stock: true, ..settings() },
-            NO_SHOP,
-            |_| {},
-            "`--stock` had no effect",
-        ),
         (&verified, NO_SHOP, |_| {}, "five points of a hold"),
         (
             &verified,

@@ -45,11 +45,9 @@ pub fn is_advice(warning: &str, has_failed: bool) -> bool {
 pub fn of(settings: &Settings, log: &Log) -> Vec<String> {
     let observations = &log.observations;
     let mut warnings = observations.lines.misspelt.clone();
-    // With one holder, these two are doubts.
+    // With one holder, these are doubts.
     if observations.contention.holders.len() > 1 {
         warnings.extend(deaths(log));
-        let refusal = observations.refusal.iter();
-        warnings.extend(refusal.map(|it| format!("{} {}", it.sentence(), it.next_step)));
     }
     warnings.extend(log.host.closed_ports.iter().chain(&log.host.warnings).cloned());
     warnings.extend(restarted(log));
@@ -121,10 +119,6 @@ fn blind_spots(settings: &Settings, log: &Log) -> impl Iterator<Item = String> {
             shop.has_token_on_order && !shop.has_token_on_read,
             "The orders have a token and the reads have none. A late order can then arrive between the next holder's read and its \
                  order. Send the token with the read too: `GET /stock?token=12`.",
-        ),
-        (
-            settings.has_own_stock && !shop.is_used,
-            "`--stock` had no effect, because no copy used the shop.",
         ),
         (
             log.host.leaves_data() && !settings.has_setup,

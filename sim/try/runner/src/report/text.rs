@@ -128,8 +128,6 @@ pub fn complaint(trial: &Trial) -> Option<(String, String)> {
             format!("no copy printed `fencepost: acquired`{within}, so there is nothing to judge")
         }
     };
-    let refusal = log.observations.refusal.iter();
-    let refusal = refusal.map(|it| format!("{}\n{}", it.sentence(), it.next_step));
     let closed_ports = [&log.host.refused_before[..], &log.host.closed_ports].concat();
     let lines = excerpt::of_copy(copy);
     let printed = match lines.is_empty() {
@@ -148,7 +146,7 @@ pub fn complaint(trial: &Trial) -> Option<(String, String)> {
         }
     };
     let hint = (failed.is_none() && closed_ports.is_empty()).then(|| hint.to_owned());
-    let refusal = refusal.chain(closed_ports.iter().map(|it| in_sentence(it))).chain(hint);
+    let causes = closed_ports.iter().map(|it| in_sentence(it)).chain(hint);
     let reason = trial
         .time_reason
         .iter()
@@ -156,7 +154,7 @@ pub fn complaint(trial: &Trial) -> Option<(String, String)> {
     Some((
         message,
         reason
-            .chain(refusal)
+            .chain(causes)
             .chain([printed])
             .chain(failed.map(|_| in_sentence(&log.host.variables)))
             .collect::<Vec<_>>()
@@ -317,8 +315,14 @@ fn not_tried(trial: &Trial) -> Vec<String> {
         .chain(trial.context.gap.map(str::to_owned))
         .chain(by_name.then(|| {
             let deploy =
-                if trial.context.has_deploy { "the wait after a deploy," } else { "a deploy" };
-            format!("{deploy} and a call that hangs: run `--faults sigterm,no-answer` too")
+                if trial.context.has_deploy { "the wait after a deploy" } else { "a deploy" };
+            let comma = if trial.context.has_deploy { "," } else { "" };
+            match trial.context.has_hanging_call {
+                true => format!("{deploy}: run `--faults sigterm` too"),
+                false => format!(
+                    "{deploy}{comma} and a call that hangs: run `--faults sigterm,no-answer` too"
+                ),
+            }
         }))
         .collect()
 }
