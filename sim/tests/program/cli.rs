@@ -8,7 +8,7 @@ use fencepost::scenario::Scenario;
 use fencepost_report as report;
 use serde_json::Value;
 
-use super::{fencepost, folder, json, path, seed, stderr, stdout};
+use super::{fencepost, folder, json, line, path, seed, stderr, stdout};
 
 fn run(scenario: &Path, more: &[&str]) -> Output {
     fencepost(&[&["run", path(scenario)], more].concat())
