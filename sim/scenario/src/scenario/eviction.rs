@@ -35,3 +35,34 @@ impl Scenario {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_volatile_policy_evicts_only_a_lock_with_a_lease() {
+        for (policy, lock, expected) in [
+            ("noeviction", "recipe = 'set-nx'", None),
+            ("volatile-lru", "recipe = 'set-nx', stock_in = 'redis'", Some("the lock")),
+            ("volatile-lru", "recipe = 'redis-py'", None),
+            ("allkeys-lfu", "recipe = 'redis-py'", Some("the lock")),
+            (
+                "allkeys-lru",
+                "recipe = 'set-nx', stock_in = 'redis'",
+                Some("the lock and the stock"),
+            ),
+            (
+                "allkeys-random",
+                "recipe = 'conditional-update', stock_in = 'redis'",
+                Some("the stock"),
+            ),
+            ("allkeys-lru", "recipe = 'conditional-update'", None),
+        ] {
+            let text = format!(
+                "backend = {{ kind = 'redis', maxmemory_policy = '{policy}' }}\nlock = {{ {lock} }}"
+            );
+            assert_eq!(Scenario::from_toml("", &text).unwrap().evictable(), expected, "{text}");
+        }
+    }
+}

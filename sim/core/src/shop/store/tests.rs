@@ -216,3 +216,17 @@ fn each_sale_raises_the_version_also_that_of_the_last_item() {
         assert!(!taken(&mut store, BOB, write(2 * version + 1, stock, Some(version))));
     }
 }
+
+#[test]
+fn the_strict_check_stores_only_a_higher_token() {
+    let mut store = open_store(5, Fencing::Strict);
+    assert_eq!(store.store_token(ALICE, Some(2)).0, ShopReply::Stock { stock: 5 });
+    for token in [None, Some(1), Some(2)] {
+        assert_eq!(store.store_token(BOB, token).0, ShopReply::Fenced { mark: 2 });
+    }
+    assert!(taken(&mut store, ALICE, write(1, 4, Some(2))));
+    assert_eq!(store.store_token(BOB, Some(3)).0, ShopReply::Stock { stock: 4 });
+    let read = ShopRequest::Read { token: Some(2) };
+    assert_eq!(served(&mut store, ALICE, read).0, ShopReply::Fenced { mark: 3 });
+    assert!(!taken(&mut store, ALICE, write(2, 3, Some(2))));
+}
