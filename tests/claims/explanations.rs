@@ -103,11 +103,7 @@ fn the_line_about_the_token_comes_from_a_run() {
     says(&sale, sale.seed, &["this seed loses no data: the store refuses 1 request."]);
     let sale =
         of_corpus("retried-order").but(|s| s.shop.fencing = fencepost::scenario::Fencing::Off);
-    says(
-        &sale,
-        sale.seed,
-        &["token from the store and an id for each order, this seed loses no data"],
-    );
+    says(&sale, sale.seed, &["With a version column, this seed loses no data"]);
 }
 
 #[test]

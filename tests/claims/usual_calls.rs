@@ -138,5 +138,5 @@ fn a_lost_deduction_gets_its_advice_in_rust_too() {
             if run.oversold() == 0 { Ok(()) } else { Err("oversold".to_owned()) }
         })
     });
-    assert!(message.contains("`with_stock_in(StockPlace::RedisAndStore)`"), "{message}");
+    assert!(message.contains(".with_stock_in(StockPlace::RedisAndStore)"), "{message}");
 }

@@ -297,7 +297,7 @@ impl Check {
     fn has_ineffective_setting(&self) -> bool {
         // A fix that drops the lock leaves its servers unused on purpose.
         let is_meant = |it: &Warning| it.key == UNUSED_SERVERS && self.question.has_dropped_lock();
-        !warnings(&self.question.scenario).iter().all(is_meant)
+        self.question.has_idle_policy || !warnings(&self.question.scenario).iter().all(is_meant)
     }
 
     /// Adds the recommendation and the costs to a report. [`Check::run`] leaves the recommendation out, because it takes a

@@ -94,9 +94,10 @@ fn a_zookeeper_without_a_tick_has_the_servers_default() {
 #[test]
 fn no_value_of_a_file_runs_in_the_shell() {
     for value in [r"a$(echo RAN)\\b", "a`echo RAN`\"b", "a';echo RAN;'b", "a;echo RAN"] {
-        let text = format!("port 6379\nappendonly yes\nmaxmemory-policy \"{value}\"\n");
+        let text = format!("port 6379\nmaxmemory 1gb\nsave 60 1\nmaxmemory-policy \"{value}\"\n");
         let settings = settings(&blocks("hostile-value", &text)[0].1);
-        let policy = settings.strip_prefix("appendonly=yes maxmemory-policy=").expect(&settings);
+        let policy = settings.strip_prefix("maxmemory=1gb maxmemory-policy=").expect(&settings);
+        let policy = policy.strip_suffix(" save=\"60 1\"").expect(policy);
         assert_eq!(policy.parse::<toml::Value>().expect(policy).as_str(), Some(value));
     }
 }

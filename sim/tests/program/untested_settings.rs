@@ -34,6 +34,13 @@ fn no_command_passes_with_a_setting_that_has_no_effect() {
 }
 
 #[test]
+fn a_limit_for_the_lag_of_replicas_needs_their_number() {
+    let run = "run sentinel-lost-lock-store-token --set min-replicas-max-lag=3";
+    assert_eq!(line(run).status.code(), Some(4));
+    assert!(!stdout(&line(&format!("{run} --set min-replicas-to-write=1"))).contains("warning"));
+}
+
+#[test]
 fn expected_or_accepted_overlaps_do_not_pass_with_it_either() {
     for command in ["run", "hunt --seeds 3", "hunt --seeds 3 --accept overlaps"] {
         let command = format!("{command} paused-holder-store-token");

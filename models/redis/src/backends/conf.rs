@@ -93,7 +93,7 @@ fn read_events(value: &Value<'_>) -> Option<EventClasses> {
     classes
 }
 
-/// Returns a description of each memory setting that has no effect without a memory limit.
+/// Returns a description of each setting that has no effect without another one.
 pub fn misplaced(it: &RedisSettings) -> Vec<Warning> {
     let (none, defaults) = (it.maxmemory_bytes == 0, RedisSettings::default());
     let mut misplaced = Vec::new();
@@ -102,6 +102,12 @@ pub fn misplaced(it: &RedisSettings) -> Vec<Warning> {
     }
     if none && it.maxmemory_samples != defaults.maxmemory_samples {
         misplaced.push(Warning::new("maxmemory_samples", "has no effect without `maxmemory`"));
+    }
+    let (own, usual) = (&it.replication, &defaults.replication);
+    if own.min_replicas_to_write == 0 && own.min_replicas_max_lag_s != usual.min_replicas_max_lag_s
+    {
+        let why = "has no effect without `min_replicas_to_write`";
+        misplaced.push(Warning::new("min_replicas_max_lag_s", why));
     }
     misplaced
 }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use fencepost_product::{Config, ConfigFile, ConfigKey as Key, MonitoredMaster};
 
 use super::sentinel::RedisSentinel;
-use crate::model::is_real_parameter;
+use crate::model::{SavePoints, is_real_parameter};
 
 pub const CONFIG: Config = Config { keys: KEYS, has_key, name_of, read };
 
@@ -109,7 +109,10 @@ fn read(lines: &[&str]) -> ConfigFile {
             None => file.settings.push((line.name, line.values.join(" "))),
         }
     }
-    file.settings.extend(save_points.map(|points| ("save".to_owned(), points.join(" "))));
+    // A scenario can have no snapshots, but a server without the line has its default save points.
+    let of_server = masters.is_empty().then(|| SavePoints::default().to_string());
+    let save = save_points.map(|points| points.join(" ")).or(of_server);
+    file.settings.extend(save.map(|points| ("save".to_owned(), points)));
     file.masters = masters.into_iter().map(|(name, lines)| monitored(name, lines)).collect();
     file
 }

@@ -10,6 +10,7 @@ use std::time::Duration;
 use fencepost_explore::catalogue::{not_modelled, product_of, release};
 use fencepost_faults::toml::{Row, parse_duration};
 use fencepost_product::Warning;
+use fencepost_scenario::fix::Fix;
 use fencepost_scenario::scenario::{Backend, InvalidScenario, Located, Recipe, Scenario, Shop};
 use fencepost_scenario::setting::{Setting, SettingError};
 use fencepost_scenario::shell;
@@ -42,6 +43,8 @@ pub struct Question {
     pub(crate) has_faults: bool,
     /// Whether the user has only one client. It can lose its lock, and nothing else can go wrong.
     pub(crate) is_alone: bool,
+    /// Whether the user has set an eviction policy and `maxmemory=0`. The scenario then has no such policy.
+    pub(crate) has_idle_policy: bool,
     /// The settings that do not mean what the user may think.
     #[doc(hidden)]
     pub warnings: Vec<Warning>,
@@ -296,7 +299,17 @@ impl Question {
             changes.extend(options.changes(setting, &mut warnings)?);
         }
         let sets_clients = changes.iter().any(|it| it.key == "shop.buyers");
-        let scenario = with_derived(&origin, lock.as_ref(), changes)?;
+        let sets_limit = changes.iter().any(|it| it.key == "backend.maxmemory");
+        let mut scenario = with_derived(&origin, lock.as_ref(), changes)?;
+        // A policy alone stands for a server with some limit, but a limit of 0 is none.
+        let has_idle_policy = sets_limit
+            && scenario.evictable().is_some()
+            && scenario.redis_settings().is_some_and(|redis| redis.maxmemory_bytes == 0);
+        if has_idle_policy {
+            warnings.push(Warning::new("maxmemory_policy", "has no effect with `maxmemory=0`"));
+            let no_eviction = ["backend.maxmemory_policy=noeviction".to_owned()];
+            scenario = Fix::from_settings(&no_eviction).apply(&scenario).unwrap_or(scenario);
+        }
         if let Some(version) = scenario.version() {
             origin.settings.iter().try_for_each(|it| options.refuse_on(version, it))?;
         }
@@ -322,6 +335,7 @@ impl Question {
             announced: None,
             has_faults: false,
             is_alone,
+            has_idle_policy,
             warnings,
         })
     }

@@ -307,6 +307,16 @@ fn a_setting_without_an_effect_passes_no_lock() {
 }
 
 #[test]
+fn a_redis_without_a_memory_limit_evicts_nothing() {
+    for (limit, evicts) in [("", true), ("backend.maxmemory=1gb", true), ("maxmemory=0", false)] {
+        let settings = format!("maxmemory-policy=allkeys-lru {limit}");
+        let check = check_of("set-nx", "redis", &settings, "");
+        assert_eq!(check.question.scenario.evictable().is_some(), evicts, "{limit}");
+        assert_eq!(check.has_ineffective_setting(), !evicts, "{limit}");
+    }
+}
+
+#[test]
 fn no_library_has_a_default_without_an_effect() {
     for question in known_locks().iter().flat_map(questions) {
         assert!(!Check::new(question.clone()).has_ineffective_setting(), "{}", question.name());

@@ -8,7 +8,7 @@
 //! | a read and a write under a lock | a former holder writes | a token, or a version column |
 //! | Redis has the only stock | Redis loses a deduction | a database that decides each sale, and a reload |
 //! | an order is two writes | the buyer dies between them | one transaction |
-//! | a buyer repeats a write | the database takes it twice | order ids |
+//! | a buyer repeats a write | the database takes it twice | a version column, or order ids |
 
 use super::{Change, Fix};
 use crate::scenario::{ConsulToken, Fencing, Recipe, Scenario};
@@ -20,14 +20,15 @@ impl Fix {
     ///
     /// No change of the shop is enough, for the given reason.
     pub fn sound_for(scenario: &Scenario) -> Result<Vec<(Self, Scenario)>, &'static str> {
-        let repeats_writes = scenario.shop.buyer.retries > 0;
-        let rest =
-            [Change::OneTransaction].into_iter().chain(repeats_writes.then_some(Change::OrderIds));
         let is_new =
             |change: &Change| change.apply(scenario.clone()).is_ok_and(|it| it != *scenario);
         let known = scenario.warnings();
         let complete = |guard: Vec<Change>| {
-            let fix: Self = guard.into_iter().chain(rest.clone()).filter(is_new).collect();
+            // A version column refuses the retry of a write that it has taken.
+            let needs_ids = repeats_writes(scenario) && !guard.contains(&Change::VersionColumn);
+            let rest =
+                [Change::OneTransaction].into_iter().chain(needs_ids.then_some(Change::OrderIds));
+            let fix: Self = guard.into_iter().chain(rest).filter(is_new).collect();
             let fixed = fix.apply(scenario).ok()?;
             let works = fixed.warnings().iter().all(|warning| known.contains(warning));
             (works && !fix.changes.is_empty()).then_some((fix, fixed))
@@ -61,11 +62,22 @@ fn guards(scenario: &Scenario) -> Result<Vec<Vec<Change>>, &'static str> {
     if scenario.lock.is_lock() && !scenario.store_issues_tokens() {
         guards.push(vec![Change::DatabaseToken]);
     }
-    // A version column does not shut the old holder out, but it still sells if the work outlasts the lease.
-    if !scenario.store_has_version() {
-        guards.push(vec![Change::VersionColumn]);
-    }
+    // A version column does not shut the old holder out, but it still sells if the work outlasts the lease. It is
+    // also the smaller change for a shop that repeats its writes.
+    let is_preferred =
+        scenario.store_has_version() || repeats_writes(scenario) || can_outlast_lease(scenario);
+    guards.insert(if is_preferred { 0 } else { guards.len() }, vec![Change::VersionColumn]);
     Ok(guards)
+}
+
+/// Whether an order can take longer than a lease that nothing renews. The next holder's token then cancels that order.
+fn can_outlast_lease(scenario: &Scenario) -> bool {
+    let is_fixed = scenario.lock.knows_its_end() && !scenario.lock.is_renewed();
+    is_fixed && scenario.granted_lease().is_some_and(|lease| lease <= scenario.turn())
+}
+
+const fn repeats_writes(scenario: &Scenario) -> bool {
+    scenario.shop.buyer.retries > 0 && !scenario.shop.order_id
 }
 
 impl Scenario {

@@ -44,8 +44,7 @@ fn only_servers_with_consensus_get_the_token_of_the_lock() {
 
 #[test]
 fn a_fix_has_a_part_for_each_way_to_lose_data() {
-    let careless = "shop.retries = 1\nshop.orders = 'after-stock'";
-    for (shop, fix) in [
+    for (shop, guard) in [
         ("lock.recipe = 'set-nx'", "shop.token_from=store "),
         ("lock.recipe = 'set-nx'\nshop.token_from = 'store'", ""),
         (&format!("{ON_ZOOKEEPER}\nshop.fencing = 'reads-and-writes'"), ""),
@@ -53,8 +52,31 @@ fn a_fix_has_a_part_for_each_way_to_lose_data() {
         ("lock.recipe = 'none'", "shop.token_from=version "),
         ("lock.recipe = 'conditional-update'", ""),
     ] {
-        let expected = format!("{fix}shop.orders=with-stock shop.order_id=true");
-        assert_eq!(sound(&format!("{shop}\n{careless}"))[0], expected, "{shop}");
+        let fixes = sound(&format!("{shop}\nshop.orders = 'after-stock'"));
+        assert_eq!(fixes[0], format!("{guard}shop.orders=with-stock"), "{shop}");
+    }
+}
+
+#[test]
+fn a_shop_that_repeats_its_writes_needs_a_version_column_or_order_ids() {
+    let with_retries = |shop: &str| sound(&format!("{shop}\nshop.retries = 1"));
+    assert_eq!(
+        with_retries("lock.recipe = 'set-nx'"),
+        ["shop.token_from=version", "shop.token_from=store shop.order_id=true"]
+    );
+    assert_eq!(with_retries("lock.recipe = 'conditional-update'"), ["shop.order_id=true"]);
+    let has_ids = "lock.recipe = 'set-nx'\nshop.order_id = true";
+    assert_eq!(with_retries(has_ids)[0], "shop.token_from=store");
+}
+
+#[test]
+fn work_that_can_outlast_a_fixed_lease_gets_a_version_column() {
+    for (lock, hold, fix) in [
+        ("recipe = 'set-nx', ttl = '3s'", "1s..8s", "shop.token_from=version"),
+        ("recipe = 'set-nx', ttl = '3s'", "1s..2s", "shop.token_from=store"),
+        ("recipe = 'redisson'", "60s", "shop.token_from=store"),
+    ] {
+        assert_eq!(sound(&format!("lock = {{ {lock} }}\nshop.hold = '{hold}'"))[0], fix, "{lock}");
     }
 }
 

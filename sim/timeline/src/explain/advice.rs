@@ -73,6 +73,13 @@ impl Advice {
             Level::LosesData => Some("still loses data"),
             _ if verdict.books.sold == 0 => Some("sells nothing"),
             Level::GetsStuck => Some("gets stuck"),
+            // The run is too short to call that stuck, but the tokens may well cancel each other's orders.
+            _ if !self.scenario.store_has_version()
+                && verdict.books.fenced_off > 0
+                && verdict.why_unjudged(ViolationKind::NoProgress).is_some() =>
+            {
+                Some("ends with many refused orders")
+            }
             _ if checks_lock_token && verdict.first(ViolationKind::TokenRegression).is_some() => {
                 Some("gets a token that has not grown")
             }

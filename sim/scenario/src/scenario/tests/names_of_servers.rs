@@ -123,8 +123,18 @@ fn the_error_about_a_file_of_a_server_has_options_that_work() {
     for (text, kind, keys, left) in [
         (redis, "redis", "save = '900 1 60 500'\npersistence = 'aof-always'", "bind, requirepass"),
         (sentinel, "redis-sentinel", "quorum = 1\ndown_after = '5s'", "auth-pass, port"),
-        ("port 1\nmin-replicas-to-write 1", "redis-sentinel", "min_replicas_to_write = 1", "port"),
-        ("port 1\ncluster-enabled yes\nhz 5", "redis-cluster", "hz = 5", "port"),
+        (
+            "port 1\nmin-replicas-to-write 1",
+            "redis-sentinel",
+            "min_replicas_to_write = 1\nsave = '3600 1 300 100 60 10000'",
+            "port",
+        ),
+        (
+            "port 1\ncluster-enabled yes\nhz 5",
+            "redis-cluster",
+            "hz = 5\nsave = '3600 1 300 100 60 10000'",
+            "port",
+        ),
         (
             zoo,
             "zookeeper",
@@ -147,10 +157,13 @@ fn the_error_about_a_file_of_a_server_has_options_that_work() {
 }
 
 #[test]
-fn the_error_about_a_file_that_changes_nothing_says_so() {
-    let invalid = Scenario::from_toml("redis.conf", "appendfsync always\n").unwrap_err();
+fn the_error_about_a_file_has_the_default_save_points_and_no_setting_that_the_server_ignores() {
+    let text = "appendonly no\nappendfsync always\nmaxmemory 0\nmaxmemory-policy allkeys-lru\ninclude a.conf";
+    let invalid = Scenario::from_toml("redis.conf", text).unwrap_err();
     let help = invalid.problems()[0].problem.help.clone().unwrap();
-    assert!(help.starts_with("none of its settings changes the model"), "{help}");
+    assert!(help.contains("save=\"3600 1 300 100 60 10000\""), "{help}");
+    assert!(!help.contains("appendfsync") && !help.contains("policy"), "{help}");
+    assert!(help.contains("The files of `include` were not read"), "{help}");
 }
 
 #[test]

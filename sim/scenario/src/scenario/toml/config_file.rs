@@ -58,11 +58,7 @@ fn advice(config: &Config, file: &ConfigFile) -> Option<String> {
         backend.as_str()
     );
     let mut lines = Vec::new();
-    if given.is_empty() {
-        lines.push(format!(
-            "none of its settings changes the model, so give no option to {commands}."
-        ));
-    } else if file.masters.is_empty() {
+    if file.masters.is_empty() {
         lines.extend([format!("give its settings to {commands}:"), options(&given)]);
     } else {
         lines.push(format!("give the settings of your lock's master to {commands}."));
@@ -79,6 +75,11 @@ fn advice(config: &Config, file: &ConfigFile) -> Option<String> {
     // A value can be a password, so only names are shown.
     let names: BTreeSet<&str> =
         file.settings.iter().chain(of_masters()).map(|(name, _)| name.as_str()).collect();
+    if names.contains("include") {
+        lines.push(
+            "The files of `include` were not read. They can override these options.".to_owned(),
+        );
+    }
     let left: Vec<&str> =
         names.into_iter().filter(|name| config.knows(name) && !is_used(name)).collect();
     if !left.is_empty() {
@@ -97,9 +98,18 @@ fn modelled<'f>(
     all.clone().into_iter().filter(|(name, _)| !is_idle(name, &all)).collect()
 }
 
-/// A server without `appendonly` keeps only a snapshot, so how it would sync another file changes nothing.
+/// Whether the server ignores a setting, because the file does not turn on what it configures.
 fn is_idle(name: &str, settings: &Settings<'_>) -> bool {
-    name == "appendfsync" && !settings.contains_key("appendonly")
+    let has_limit = |size: &&str| size.contains(|digit| ('1'..='9').contains(&digit));
+    match name {
+        "appendfsync" => {
+            !settings.get("appendonly").is_some_and(|on| on.eq_ignore_ascii_case("yes"))
+        }
+        "maxmemory-policy" | "maxmemory-samples" => {
+            !settings.get("maxmemory").is_some_and(has_limit)
+        }
+        _ => false,
+    }
 }
 
 /// Returns the simplest backend among those that lack the fewest of the file's settings.

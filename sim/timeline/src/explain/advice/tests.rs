@@ -53,9 +53,24 @@ fn a_token_of_zookeeper_that_goes_back_in_this_run_is_no_fix() {
 }
 
 #[test]
-fn a_token_that_stops_all_sales_gives_way_to_a_version_column() {
-    let slow = Scenario::redis().with_work(5 * SECOND).with_faults([]);
-    assert_eq!(advice(&slow, 0).unwrap().fix.changes(), [Change::VersionColumn]);
+fn a_token_that_stops_the_sale_gives_way_to_a_version_column() {
+    // MySQL ends each holder's session during its work, which no lease of the scenario shows.
+    let sale = of_corpus("mysql-wait-timeout");
+    assert_eq!(advice(&sale, sale.seed).unwrap().fix.changes(), [Change::VersionColumn]);
+}
+
+#[test]
+fn a_token_that_refuses_the_last_orders_of_a_run_is_no_fix() {
+    let text = "duration = '60s'\nbackend.kind = 'redis'\nlock = { recipe = 'set-nx', ttl = '3s' }\n\
+                shop = { stock = 1000, work = '100ms..500ms', buyers = 3, hold = '4s..5s' }\n\
+                random_faults.focused = true";
+    let sale = Scenario::from_toml("slow.toml", text).unwrap();
+    let outcome = &sale.run(0).unwrap();
+    let fix = Fix::from_iter([Change::DatabaseToken]);
+    let fixed = fix.apply(&sale).unwrap();
+    let mut reruns = Reruns { scenario: &sale, outcome, events_left: MOST_EVENTS };
+    let objection = reruns.run_with_fix(fix, fixed).unwrap().objection();
+    assert_eq!(objection, Some("ends with many refused orders"));
 }
 
 #[test]

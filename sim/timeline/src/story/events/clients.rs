@@ -580,7 +580,10 @@ impl Teller<'_, '_> {
         if let Some((own, mark)) =
             token.as_ref().zip(machines.token(highest)).filter(|_| is_oversell)
         {
-            text = format!("token {own} is not lower than {mark}, so {text}");
+            text = match machines.fencing {
+                Fencing::Strict => format!("token {own} is the stored one, so {text}"),
+                _ => format!("token {own} is not lower than {mark}, so {text}"),
+            };
         }
         let label =
             token.map_or(what.to_owned(), |it| format!("{what}, {} {it}", history.token_word()));

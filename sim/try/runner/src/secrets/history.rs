@@ -12,7 +12,7 @@ use fencepost_redis::model::cluster::Body;
 use fencepost_redis::model::resp::{CommandDecoder, Reply};
 use fencepost_world::history::History;
 
-use super::scripts::Scripts;
+use super::scripts::{self, Scripts};
 use super::znodes::Hider;
 use super::{Secrets, hidden_in_document};
 use crate::readable::shortened;
@@ -22,7 +22,7 @@ use crate::servers::wire::Chunk;
 #[derive(Clone, Debug, Default)]
 pub struct Stored {
     pub by_commands: BTreeSet<String>,
-    /// The arguments that a script may have stored so.
+    /// The arguments and strings that a script may have stored so.
     pub by_scripts: BTreeSet<String>,
 }
 
@@ -44,6 +44,8 @@ impl Stored {
             let secrecies = secrecy_of_arguments(&name.to_ascii_lowercase(), arguments);
             all.by_commands.extend(arguments.iter().zip(secrecies).filter_map(secret));
             all.by_scripts.extend(scripts.arguments(words).into_iter().filter_map(secret));
+            let literals = scripts::literals(words);
+            all.by_scripts.extend(literals.iter().filter_map(|(value, of)| secret((value, *of))));
         }
         all
     }

@@ -15,21 +15,19 @@ fn hash(command: &str, script: &str) -> Option<u64> {
     Request::of_redis(&[command.to_ascii_lowercase().trim_end_matches("_ro"), script]).script
 }
 
+/// Returns the text of the script that a command loads or runs.
+fn text_of(words: &[String]) -> Option<&String> {
+    let is = |word: &String, name: &str| word.eq_ignore_ascii_case(name);
+    match words {
+        [name, load, text] if is(name, "script") && is(load, "load") => Some(text),
+        [name, text, ..] if is(name, "eval") || is(name, "eval_ro") => Some(text),
+        _ => None,
+    }
+}
+
 impl Scripts {
     pub fn among(commands: &[Vec<String>]) -> Self {
-        let texts = commands.iter().filter_map(|words| match &words[..] {
-            [name, load, text]
-                if name.eq_ignore_ascii_case("script") && load.eq_ignore_ascii_case("load") =>
-            {
-                Some(text)
-            }
-            [name, text, ..]
-                if ["eval", "eval_ro"].iter().any(|it| name.eq_ignore_ascii_case(it)) =>
-            {
-                Some(text)
-            }
-            _ => None,
-        });
+        let texts = commands.iter().filter_map(|words| text_of(words));
         Self(
             BTreeSet::from_iter(texts)
                 .into_iter()
@@ -55,6 +53,27 @@ impl Scripts {
     }
 }
 
+/// Returns the strings in the text of a script, each with the secrecy of the name right before it.
+///
+/// That name is the string before it, as in `'password', 'x'`, or the variable in `password = 'x'`.
+pub fn literals(words: &[String]) -> Vec<(String, Secrecy)> {
+    let Some(script) = text_of(words) else { return Vec::new() };
+    let parts: Vec<&str> = script.split(['"', '\'']).collect();
+    let literal = |place: usize| {
+        let between = parts[place - 1].trim();
+        let name = match between.strip_suffix('=') {
+            Some(code) => code.trim_end().rsplit(|c| !is_of_name(c)).next(),
+            None => (between == "," && place >= 2).then(|| parts[place - 2]),
+        };
+        (parts[place].to_owned(), name.map(of_field).unwrap_or_default())
+    };
+    (1..parts.len()).step_by(2).map(literal).collect()
+}
+
+fn is_of_name(letter: char) -> bool {
+    letter.is_alphanumeric() || letter == '_'
+}
+
 /// A long argument is a value, whatever words it has.
 fn of_field(argument: &str) -> Secrecy {
     const LONGEST_NAME: usize = 40;
@@ -64,7 +83,6 @@ fn of_field(argument: &str) -> Secrecy {
 /// A variable called `token` or `key` is usual in the script of a lock. Such a name counts only in a
 /// string, or as the field of a table.
 fn of_text(script: &str) -> Secrecy {
-    let is_of_name = |c: char| c.is_alphanumeric() || c == '_';
     let names = script.split(|c| !is_of_name(c)).map(Secrecy::of);
     let strings = script.split(['"', '\'']).skip(1).step_by(2);
     let tables = script.split('{').skip(1).filter_map(|it| it.split('}').next());
@@ -97,6 +115,18 @@ mod tests {
         ] {
             let found = secrets(&[&["EVAL", script, "2", key, "other", "made-up"]]);
             assert_eq!(found == ["made-up"], is_secret, "{script}");
+        }
+    }
+
+    #[test]
+    fn a_string_in_a_script_is_secret_by_the_name_before_it() {
+        for script in [
+            "return redis.call('HSET', KEYS[1], 'name', 'ann', 'password', 'made-up')",
+            "local password = \"made-up\" return redis.call('SET', KEYS[1], password)",
+        ] {
+            let all = literals(&["EVAL", script, "1", "user:8"].map(str::to_owned)).into_iter();
+            let secrets: Vec<_> = all.filter(|(value, secrecy)| secrecy.covers(value)).collect();
+            assert_eq!(secrets, [("made-up".to_owned(), Secrecy::Certain)], "{script}");
         }
     }
 
