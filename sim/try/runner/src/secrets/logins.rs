@@ -49,6 +49,10 @@ impl Codec for Guarded {
     fn encode(&mut self, message: &Message, out: &mut Vec<u8>) -> Result<(), NoEncoding> {
         self.0.encode(message, out)
     }
+
+    fn take_unsupported(&mut self) -> Option<String> {
+        self.0.take_unsupported()
+    }
 }
 
 fn is(word: &Bytes, name: &str) -> bool {
