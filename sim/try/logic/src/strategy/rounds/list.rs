@@ -26,6 +26,8 @@ const FIRST_OF_LOOP: usize = 2;
 const STEPS_OF_WAIT: usize = 3;
 /// A worker that draws its items misses a given one in so many laps with a chance below 2 %.
 const LAPS: u32 = 4;
+/// A rough factor for "much more often".
+const MUCH_MORE: usize = 4;
 /// Clients of HTTP and of databases mostly give up within this time.
 pub const TIMEOUTS: Duration = Duration::from_secs(60);
 
@@ -179,10 +181,20 @@ impl Priority {
 /// Whether another kind of job has the same writes, or fewer, and comes much more often.
 pub fn is_rare(place: usize, workload: &Workload) -> bool {
     let kind = &workload.kinds[place];
-    // The factor 4 is a rough bound for "much more often".
-    workload.kinds[..place]
-        .iter()
-        .any(|usual| usual.writes.is_subset(&kind.writes) && usual.count() > 4 * kind.count())
+    workload.kinds[..place].iter().any(|usual| {
+        usual.writes.is_subset(&kind.writes) && usual.count() > MUCH_MORE * kind.count()
+    })
+}
+
+/// Whether a kind of job only leaves out steps of another one that comes much more often.
+/// A worker's last job does that, if it takes a token with its read and finds no stock.
+pub fn is_rare_part(place: usize, workload: &Workload) -> bool {
+    let kind = &workload.kinds[place];
+    workload.kinds[..place].iter().any(|usual| {
+        usual.fleet == kind.fleet
+            && usual.count() > MUCH_MORE * kind.count()
+            && kind.steps.iter().all(|it| usual.place_of(&it.id).is_some())
+    })
 }
 
 /// The rounds of one kind of job.

@@ -17,7 +17,7 @@ use fencepost_world::words::count;
 
 use super::backlog::Backlog;
 use super::confirm::{Confirmed, confirm};
-use super::list::{Wanted, is_rare};
+use super::list::{Wanted, is_rare, is_rare_part};
 use super::outages::time_to_rival;
 use super::{fit, masked, measure};
 use crate::checkers::collision::Fencing;
@@ -519,9 +519,9 @@ impl<'r> Player<'r> {
         };
         let has_other_rival = round.rival > 0;
         // Such jobs have come only by chance, or never at the same time.
-        let is_extra =
-            (has_other_rival || round.endpoint.is_some() || is_rare(round.kind, &rounds.workload))
-                && !has_met;
+        let is_seldom =
+            is_rare(round.kind, &rounds.workload) || is_rare_part(round.kind, &rounds.workload);
+        let is_extra = (has_other_rival || round.endpoint.is_some() || is_seldom) && !has_met;
         if !is_extra {
             self.add(
                 round,
