@@ -9,6 +9,7 @@ a fencing token in the read and in the write, and loses none. `claim` does the s
 """
 
 import os
+import secrets
 import sqlite3
 import sys
 import time
@@ -48,10 +49,11 @@ def read_with_token(db: Any, token: int) -> list[tuple[int]]:
 
 
 def claim(db: Any) -> tuple[int, list[tuple[int]]]:
-    """Returns a new token and the stock. Without the transaction, two holders could read the same token."""
+    """Returns a new token and the stock. The token is random, because a failover of the database can repeat a counter."""
+    token = secrets.randbits(63)
     db.execute("BEGIN")
-    db.execute("UPDATE try_stock SET token = token + 1")
-    [(token, items)] = db.execute("SELECT token, items FROM try_stock").fetchall()
+    db.execute(f"UPDATE try_stock SET token = {token}")
+    [(items,)] = db.execute("SELECT items FROM try_stock").fetchall()
     db.execute("COMMIT")
     return token, [(items,)]
 

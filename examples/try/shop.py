@@ -14,6 +14,7 @@
 
 import argparse
 import os
+import secrets
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -56,7 +57,7 @@ def sell(lock: shop_locks.Lock) -> bool:
 
 def sell_with_store_token(lock: shop_locks.Lock) -> bool:
     with lock.hold():
-        token, items = sql("UPDATE stock SET token = token + 1 WHERE id = 1 RETURNING token, items").fetchone()
+        token, items = sql("UPDATE stock SET token = %s WHERE id = 1 RETURNING token, items", secrets.randbits(63)).fetchone()
         return finish(token, items)
 
 
@@ -77,7 +78,7 @@ def sell_with_late_token(lock: shop_locks.Lock) -> bool:
     with lock.hold():
         [items] = sql("SELECT items FROM stock WHERE id = 1").fetchone()
         # A holder that loses its lock here gets the newest token for an old stock.
-        [token] = sql("UPDATE stock SET token = token + 1 WHERE id = 1 RETURNING token").fetchone()
+        [token] = sql("UPDATE stock SET token = %s WHERE id = 1 RETURNING token", secrets.randbits(63)).fetchone()
         return finish(token, items)
 
 

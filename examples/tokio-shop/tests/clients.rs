@@ -175,7 +175,7 @@ fn postgres_without_a_lock_oversells() {
 /// The lock is in Redis. PostgreSQL refuses the write of a holder that another one has overtaken.
 #[tokio::main]
 async fn with_token() -> Outcome {
-    const READ: &str = "UPDATE stock SET token = token + 1 RETURNING items, token";
+    const READ: &str = "UPDATE stock SET token = (random() * 1e18)::bigint RETURNING items, token";
     const WRITE: &str = "UPDATE stock SET items = $1, sold = sold + 1 WHERE token = $2";
     let sell = async || -> Outcome<bool> {
         let database = postgres().await?;

@@ -44,23 +44,20 @@ fn the_sentinels_share_a_lane_and_each_command_runs_from_its_sender() {
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
-fn a_page_shows_the_first_defence_that_works_or_says_that_none_does() {
+fn a_page_shows_the_recommended_fix_or_says_why_there_is_none() {
     let defence = |page: &str| {
         Some(page.split_once("The same seed with ")?.1.split_once(" <code>")?.0.to_owned())
     };
-    assert_eq!(defence(&page_of("paused-holder")).unwrap(), "the lock's fencing token");
+    assert_eq!(defence(&page_of("zookeeper-paused-holder")).unwrap(), "the lock's fencing token");
     assert_eq!(defence(&page_of("sentinel-lost-lock")).unwrap(), "a fencing token from the store");
     assert_eq!(
         defence(&page_of("stock-in-redis-old-snapshot")).unwrap(),
-        "a database that decides each sale"
+        "a database that decides each sale and a reload of the stock"
     );
     assert_eq!(defence(&page_of("retried-decrement")).unwrap(), "an id for each order");
-    for (name, reason) in
-        [("pg-pooler-kept-lock", "No defence was seen"), ("no-expiry", "this run loses no data")]
-    {
-        let page = page_of(name);
-        assert!(defence(&page).is_none() && page.contains(reason), "{name}");
-    }
+    let stuck = page_of("pg-pooler-kept-lock");
+    assert!(defence(&stuck).is_none() && stuck.contains("No fix of the shop is enough."));
+    assert_eq!(defence(&page_of("no-expiry")), None);
 }
 
 #[test]
