@@ -209,7 +209,8 @@ fn a_token_of_the_database_survives_the_default_faults() {
 #[test]
 #[should_panic = "not judged"]
 fn one_copy_alone_is_no_pass() {
-    with_books(Gate::new(with_deadpool).option("--copies", 1)).must_hold();
+    let alone = Gate::new(with_deadpool).option("--copies", 1).option("--assume", "everyday");
+    with_books(alone).must_hold();
 }
 
 #[test]

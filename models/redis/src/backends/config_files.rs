@@ -111,10 +111,17 @@ fn read(lines: &[&str]) -> ConfigFile {
     }
     // A scenario can have no snapshots, but a server without the line has its default save points.
     let of_server = masters.is_empty().then(|| SavePoints::default().to_string());
-    let save = save_points.map(|points| points.join(" ")).or(of_server);
+    let save = save_points.map(|points| without_repeats(&points)).or(of_server);
     file.settings.extend(save.map(|points| ("save".to_owned(), points)));
     file.masters = masters.into_iter().map(|(name, lines)| monitored(name, lines)).collect();
     file
+}
+
+/// Joins pairs of seconds and changes. A repeated pair changes nothing.
+fn without_repeats(save_points: &[&str]) -> String {
+    let mut seen = BTreeSet::new();
+    let distinct = save_points.chunks(2).filter(|point| seen.insert(*point));
+    distinct.flatten().copied().collect::<Vec<_>>().join(" ")
 }
 
 fn monitored(name: &str, lines: Vec<Line<'_>>) -> MonitoredMaster {

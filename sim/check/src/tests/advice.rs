@@ -318,3 +318,21 @@ fn a_repair_comes_before_the_changes_for_faults() {
         assert_eq!((&*advice.changes[0], advice.level), (repair, Level::Overlaps));
     }
 }
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_check_recommends_the_fix_that_a_run_of_the_same_shop_gets() {
+    for (lock, settings) in [
+        ("redis-py", "timeout=2 work=1s"),
+        ("redis-py", "timeout=2 work=1s shop.retries=1"),
+        ("redis-py", "timeout=2 work=1s stock_in=redis"),
+        ("none", "work=200ms"),
+        ("kazoo", "work=1s"),
+    ] {
+        let check = check_of(lock, "", settings, LIMITS).seeds(0..0).brief(true);
+        let of_run = fencepost_scenario::fix::Fix::sound_for(&check.question.scenario).unwrap();
+        let report = advised(&check);
+        assert!(said(&report).contains("needs synchronous replication"), "{}", said(&report));
+        assert_eq!(report.recommendation.unwrap().fix, of_run[0].0, "{lock} {settings}");
+    }
+}

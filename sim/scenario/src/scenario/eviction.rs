@@ -45,8 +45,8 @@ mod tests {
         for (policy, lock, expected) in [
             ("noeviction", "recipe = 'set-nx'", None),
             ("volatile-lru", "recipe = 'set-nx', stock_in = 'redis'", Some("the lock")),
-            ("volatile-lru", "recipe = 'redis-py'", None),
-            ("allkeys-lfu", "recipe = 'redis-py'", Some("the lock")),
+            ("volatile-lru", "recipe = 'redis-py', ttl = 'none'", None),
+            ("allkeys-lfu", "recipe = 'redis-py', ttl = 'none'", Some("the lock")),
             (
                 "allkeys-lru",
                 "recipe = 'set-nx', stock_in = 'redis'",

@@ -452,8 +452,10 @@ impl Check {
     }
 }
 
-/// Whether the lock's servers can give a token again, by their design or in a case of the search. The user's limits do
-/// not count, because a token is there for the faults beyond them.
+/// Whether a case makes the lock's servers give a token again. The user's limits do not count, because a token is
+/// there for the faults beyond them.
+///
+/// A single run has no such search, so its advice relies on `Scenario::has_durable_tokens`, which trusts fewer servers.
 fn can_repeat_token(fenced: &Question, memory: &Memory, watch: &Watch) -> bool {
     // A shop that sells nothing meets no fault. So its token has to show its worth under a lease that outlasts the work.
     let under_longer_lease = || {
@@ -464,8 +466,7 @@ fn can_repeat_token(fenced: &Question, memory: &Memory, watch: &Watch) -> bool {
     let it = &fenced.scenario;
     let is_of_lock =
         !it.store_issues_tokens() && !it.has_stock_in_database() && it.redis_stock().is_none();
-    let shows_it = || repeats_token(fenced, memory, watch).or_else(under_longer_lease);
-    is_of_lock && (!it.has_durable_tokens() || shows_it().unwrap_or(true))
+    is_of_lock && repeats_token(fenced, memory, watch).or_else(under_longer_lease).unwrap_or(true)
 }
 
 /// `None` if the shop sells nothing, so that no run could have shown it.
