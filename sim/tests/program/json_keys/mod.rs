@@ -73,7 +73,10 @@ fn the_answers_of_try_keep_their_keys_and_their_types() {
         let mut now = tried("tests/program", &format!("{options} -- python3 -S worker.py {own}"));
         if name == "run" {
             // The list has the keys of a warning, and only this run has one.
-            let idle = tried(".", "--faults none --stock 3 -- echo fencepost: acquired");
+            let idle = tried(
+                ".",
+                r"--faults none -- printf fencepost:\040acquired\nfencepost:\040relased\n",
+            );
             now["warnings"] = idle["warnings"].clone();
         }
         check_keys(&format!("try-{name}"), &now);
