@@ -322,14 +322,14 @@ fn a_repair_comes_before_the_changes_for_faults() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_check_recommends_the_fix_that_a_run_of_the_same_shop_gets() {
-    for (lock, settings) in [
-        ("redis-py", "timeout=2 work=1s"),
-        ("redis-py", "timeout=2 work=1s shop.retries=1"),
-        ("redis-py", "timeout=2 work=1s stock_in=redis"),
-        ("none", "work=200ms"),
-        ("kazoo", "work=1s"),
+    for (lock, settings, limits) in [
+        ("redis-py", "timeout=2 work=1s", LIMITS),
+        ("redis-py", "timeout=2 work=1s shop.retries=1", ""),
+        ("redis-py", "timeout=2 work=1s stock_in=redis", ""),
+        ("none", "work=200ms", LIMITS),
+        ("kazoo", "work=1s", LIMITS),
     ] {
-        let check = check_of(lock, "", settings, LIMITS).seeds(0..0).brief(true);
+        let check = check_of(lock, "", settings, limits).seeds(0..0).brief(true);
         let of_run = fencepost_scenario::fix::Fix::sound_for(&check.question.scenario).unwrap();
         let report = advised(&check);
         assert!(said(&report).contains("needs synchronous replication"), "{}", said(&report));
