@@ -257,6 +257,18 @@ fn an_update_of_another_column_is_not_lost() {
 }
 
 #[test]
+fn a_random_token_is_no_lost_update_but_a_count_of_tokens_is() {
+    let lost = |first: u64, second: u64| {
+        let look = "SELECT token FROM item WHERE id = 1 -> 9";
+        let set = |value| format!("UPDATE item SET token = {value} WHERE id = 1");
+        let requests = format!("1 {look} / 2 {look} / 2 {} / 1 {}", set(first), set(second));
+        lost_updates(&shop(&requests)).len()
+    };
+    assert_eq!(lost(3_245_659_845_009_983_746, 884_831_736_760_006_054), 0);
+    assert_eq!(lost(8, 8), 1);
+}
+
+#[test]
 fn a_flag_that_verify_does_not_read_counts_in_a_transaction_with_the_verified_write() {
     let lost = |read: &str, begin: &str, commit: &str| {
         let start = |copy| format!("{copy} {begin} / {copy} SELECT state FROM coupon -> {read}");

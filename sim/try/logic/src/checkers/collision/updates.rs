@@ -145,7 +145,16 @@ impl Update<'_> {
         };
         let columns = &self.access.columns;
         let has_all_values = columns.iter().all(|(_, value)| value.is_some());
-        !self.access.is_insert && (has_all_values || columns.iter().any(is_number_from_read))
+        !self.access.is_insert
+            && !self.stores_random_token()
+            && (has_all_values || columns.iter().any(is_number_from_read))
+    }
+
+    /// Whether it sets only a random fencing token, which no read has decided. A column `tokens` of a rate limiter has
+    /// such a name too, but small values.
+    fn stores_random_token(&self) -> bool {
+        let [(column, Some(value))] = &self.access.columns[..] else { return false };
+        names_token(column) && value.parse::<u64>().is_ok_and(|value| value > u32::MAX.into())
     }
 }
 
