@@ -73,7 +73,8 @@ fn guards(scenario: &Scenario) -> Result<Vec<Vec<Change>>, &'static str> {
 /// Whether an order can take longer than a lease that nothing renews. The next holder's token then cancels that order.
 fn can_outlast_lease(scenario: &Scenario) -> bool {
     let is_fixed = scenario.lock.knows_its_end() && !scenario.lock.is_renewed();
-    is_fixed && scenario.granted_lease().is_some_and(|lease| lease <= scenario.turn())
+    let (_, work) = scenario.shop.lock_use.hold.unwrap_or(scenario.shop.buyer.work);
+    is_fixed && scenario.granted_lease().is_some_and(|lease| lease <= work)
 }
 
 const fn repeats_writes(scenario: &Scenario) -> bool {

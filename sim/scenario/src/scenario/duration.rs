@@ -212,7 +212,7 @@ impl Scenario {
     }
 
     /// Returns the longest work of one order.
-    pub(crate) fn turn(&self) -> Duration {
+    pub(super) fn turn(&self) -> Duration {
         /// A buyer works before its read, before and after its write, and after each check of its lock.
         const STEPS: u32 = 5;
         let work = self.shop.buyer.work.1;
