@@ -212,8 +212,8 @@ impl Options<'_> {
         let is_meant = |(known, wanted, _): &(&str, &str, _)| {
             // A scenario file spells a release with a `v`.
             let release = value.strip_prefix('v').filter(|_| *known == "version");
-            same_name(name, [*known]).is_some()
-                && wanted.eq_ignore_ascii_case(release.unwrap_or(value))
+            wanted.eq_ignore_ascii_case(release.unwrap_or(value))
+                && same_name(name, [*known]).is_some()
         };
         self.specials().find(is_meant).map(|(.., keys)| keys)
     }
@@ -299,7 +299,8 @@ impl Options<'_> {
         };
         let section =
             ALL.iter().find(|it| it.path == path && it.form.is_none_or(|it| Some(it.1) == form))?;
-        section.keys.iter().find(|row| same_name(name, [row.name]).is_some())
+        let name = same_name(name, section.keys.iter().map(|row| row.name))?;
+        section.keys.iter().find(|row| row.name == name)
     }
 
     fn is_time(&self, key: &str) -> bool {
