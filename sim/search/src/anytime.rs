@@ -104,3 +104,50 @@ pub fn openings(history: &History, opens: Duration, action: &Action) -> Vec<Open
     chosen.dedup_by(|one, other| (one.at, &one.client) == (other.at, &other.client));
     chosen
 }
+
+#[cfg(test)]
+mod tests {
+    use fencepost_faults::Who;
+    use fencepost_world::judge::testing::{A, B, REDIS, TestRun};
+
+    use super::*;
+
+    /// `buyer-1` holds the lock and renews it at the seconds 1 to 5. `buyer-2` polls half a second after each renewal.
+    fn renewals_and_polls() -> History {
+        let mut run = TestRun::new();
+        run.at_ms(100).wait(A).acquire(A, None).wait(B);
+        for second in 1..=5 {
+            run.at_ms(second * 1_000).send_command(A, REDIS, "PEXPIRE");
+            run.at_ms(second * 1_000 + 500).send_command(B, REDIS, "SET");
+        }
+        run.history
+    }
+
+    /// Returns the client and the millisecond of each opening that follows the sending of a request.
+    fn after_requests(who: Who) -> Vec<(String, u128)> {
+        let all = openings(&renewals_and_polls(), Duration::ZERO, &Fault::restart(who).action);
+        let sent = all.into_iter().filter(|it| it.place.0.0.phase == Phase::Sent);
+        sent.map(|it| (it.client, it.at.as_millis())).collect()
+    }
+
+    #[test]
+    fn a_fault_of_the_holder_meets_its_first_middle_and_last_message_of_a_kind() {
+        let expected = [1_000, 3_000, 5_000].map(|at| ("buyer-1".to_owned(), at));
+        assert_eq!(after_requests(Who::Holder), expected);
+    }
+
+    #[test]
+    fn a_fault_of_a_server_also_meets_the_messages_of_a_waiter() {
+        let of_waiter = after_requests(Who::Master).into_iter().filter(|it| it.0 == "buyer-2");
+        assert_eq!(Vec::from_iter(of_waiter.map(|it| it.1)), [1_500, 3_500, 5_500]);
+    }
+
+    #[test]
+    fn a_placed_fault_names_the_client_and_the_time_of_its_opening() {
+        let crash = Fault::restart(Who::Holder);
+        let opening = openings(&renewals_and_polls(), Duration::ZERO, &crash.action).pop().unwrap();
+        let placed = opening.place(&crash, Duration::from_secs(2));
+        assert_eq!(placed.start, Start::At(opening.at + Duration::from_secs(2)));
+        assert_eq!((placed.action.nodes(), placed.length), (vec!["buyer-1"], crash.length));
+    }
+}

@@ -123,3 +123,71 @@ impl Client {
         has_left.then_some(Step::Left)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use fencepost_core::note::ReleaseOutcome;
+    use fencepost_world::judge::testing::{A, B, REDIS, TestRun};
+
+    use super::State::{Dead, Holding, Idle, Releasing, Waiting};
+    use super::Step::{Granted, Left};
+    use super::*;
+
+    /// Returns the clients at the end, and the state of `buyer-1` and the step after each record.
+    fn followed(run: &TestRun) -> (Clients, Vec<(State, Option<Step>)>) {
+        let mut clients = Clients::of(&run.history);
+        let after_each = run.history.records().iter().map(|record| {
+            let step = clients.follow(&run.history, record);
+            (clients.get(A).unwrap().state, step)
+        });
+        let after_each = after_each.collect();
+        (clients, after_each)
+    }
+
+    #[test]
+    fn a_client_waits_holds_releases_and_is_idle_again() {
+        let mut run = TestRun::new();
+        run.wait(A).acquire(A, None).release(A).released(A, ReleaseOutcome::Removed);
+        run.wait(A).give_up(A);
+        let (clients, steps) = followed(&run);
+        let turn =
+            [(Waiting, None), (Holding, Some(Granted)), (Releasing, Some(Left)), (Idle, None)];
+        assert_eq!(steps, [&turn[..], &[(Waiting, None), (Idle, None)]].concat());
+        assert_eq!(clients.get(A).map(|it| (it.holds_ended, it.finished)), Some((1, 1)));
+    }
+
+    #[test]
+    fn a_reentrant_client_holds_until_its_outer_release() {
+        let mut run = TestRun::new();
+        run.acquire(A, None).reenter(A).release(A).released(A, ReleaseOutcome::Removed).release(A);
+        let (clients, steps) = followed(&run);
+        let inner = [(Holding, None); 3];
+        assert_eq!(
+            steps,
+            [&[(Holding, Some(Granted))], &inner[..], &[(Releasing, Some(Left))]].concat()
+        );
+        assert_eq!(clients.get(A).map(|it| (it.holds_ended, it.finished)), Some((1, 0)));
+    }
+
+    #[test]
+    fn a_lost_session_ends_all_holds_and_means_nothing_to_a_waiter() {
+        let mut run = TestRun::new();
+        run.wait(A).lose(A).acquire(A, None).reenter(A).lose(A);
+        let (clients, steps) = followed(&run);
+        assert_eq!([steps[1], steps[4]], [(Waiting, None), (Releasing, Some(Left))]);
+        assert_eq!(clients.holding(), 0);
+    }
+
+    #[test]
+    fn a_dead_client_holds_nothing_and_a_dead_server_is_no_step() {
+        for death in [Event::Crashed, Event::PowerLost] {
+            let mut run = TestRun::new();
+            run.acquire(A, None).acquire(B, None).event(REDIS, death);
+            assert_eq!(followed(&run).0.holding(), 2);
+            run.event(A, death);
+            let (clients, steps) = followed(&run);
+            assert_eq!(steps[2..], [(Holding, None), (Dead, Some(Left))]);
+            assert_eq!(clients.holding(), 1);
+        }
+    }
+}

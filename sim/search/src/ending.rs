@@ -270,3 +270,6 @@ impl<'e> Ending<'e> {
         now > self.over + self.placed.aftermath && has_enough_grants
     }
 }
+
+#[cfg(test)]
+mod tests;

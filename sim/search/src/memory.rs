@@ -165,3 +165,85 @@ fn hash(Experiment { workload, faults, .. }: &Experiment) -> u64 {
         .chain(of_faults)
         .fold(workload.seed, |hash, it| mixed(hash, it.as_nanos() as u64))
 }
+
+#[cfg(test)]
+mod tests {
+    use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
+
+    use fencepost_world::Skips;
+    use fencepost_world::history::History;
+
+    use super::*;
+    use crate::subject::{Facts, Next};
+
+    /// Each run takes seven events and has a refusal. A run without clients has no verdict.
+    #[derive(Default)]
+    struct Counting {
+        facts: Facts,
+        memory: Memory,
+        runs: AtomicU32,
+        remembered_refusals: AtomicU32,
+    }
+
+    impl Subject for Counting {
+        fn facts(&self) -> &Facts {
+            &self.facts
+        }
+
+        fn memory(&self) -> &Memory {
+            &self.memory
+        }
+
+        fn note_refusal(&self) {
+            self.remembered_refusals.fetch_add(1, Relaxed);
+        }
+
+        fn run(&self, experiment: &Experiment, _: Skips, _: Next<'_>) -> Result<Ran, String> {
+            self.replay(experiment)
+        }
+
+        fn replay(&self, experiment: &Experiment) -> Result<Ran, String> {
+            self.runs.fetch_add(1, Relaxed);
+            if experiment.workload.clients == 0 {
+                return Err("no clients".to_owned());
+            }
+            let (history, kinds) = (History::new(vec![], vec![]), vec![ViolationKind::Oversell]);
+            Ok(Ran { history, kinds, events: 7, is_exact: true, has_refusal: true })
+        }
+    }
+
+    /// Asks one table for each pair of a number of clients and a key.
+    fn recall(asked: &[(u16, u8)]) -> (Counting, Tally, Vec<Option<Vec<ViolationKind>>>) {
+        let (subject, table, mut tally) = (Counting::default(), Table::default(), Tally::default());
+        let answers = asked.iter().map(|&(clients, key)| {
+            let mut experiment = Experiment::default();
+            experiment.workload.clients = clients;
+            let run = || subject.replay(&experiment).map(|ran| (ran.kinds.clone(), ran));
+            table.recall(&subject, &experiment, key, &mut tally, run)
+        });
+        let answers = answers.collect();
+        (subject, tally, answers)
+    }
+
+    #[test]
+    fn a_remembered_run_counts_as_if_it_had_run_again() {
+        let (subject, tally, answers) = recall(&[(2, 0); 3]);
+        assert_eq!(answers, vec![Some(vec![ViolationKind::Oversell]); 3]);
+        assert_eq!((tally.runs, tally.events), (3, 21));
+        assert_eq!([subject.runs, subject.remembered_refusals].map(AtomicU32::into_inner), [1, 2]);
+    }
+
+    /// The number of clients is no part of the hash.
+    #[test]
+    fn another_key_or_another_experiment_with_the_same_hash_runs_again() {
+        let (subject, ..) = recall(&[(2, 0), (2, 1), (3, 0), (2, 1)]);
+        assert_eq!(subject.runs.into_inner(), 3);
+    }
+
+    #[test]
+    fn a_run_without_a_verdict_is_reported_and_not_remembered() {
+        let (subject, tally, answers) = recall(&[(0, 0); 2]);
+        assert_eq!((answers, subject.runs.into_inner()), (vec![None, None], 2));
+        assert_eq!((tally.runs, tally.failure.as_deref()), (0, Some("no clients")));
+    }
+}
