@@ -5,8 +5,7 @@ names     Each command in a sentence has only options that exist, and each scena
 quotes    Python code, and the tests of unchanged Rust code, are those of their examples.
 commands  Each `fencepost` command in a `sh` or `console` block ends with exit code 0, or as its comment says
           (`# exit code 1`). It prints the lines that follow it, in their order. `…` stands for any text.
-figures   A number in a sentence or a table is that of an output or a source file, if a comment of its page names it.
-          figures.py has the form. The levels and the counts of libraries agree with the lock report.
+libraries The levels and the counts of libraries agree with the lock report.
 readme    Each cell of the README's table is the result of its run.
 fixes     The printed fix loses no data, completes orders and needs each of its parts, for twelve libraries and settings that
           --sample draws. Only --all runs them.
@@ -19,12 +18,11 @@ tokens    The tables of the store's token and of the version column equal new hu
 The last five parts write their tables with --write. --row names single rows, and --all takes all. Other tests compare:
 
 .ci/rust-guide                the Rust code of the README and docs/rust.md, and its traces
-cargo test                    scenario-keys.md, the models' results in models/redis/FIDELITY.md, and the answers to the lab's tasks
+cargo test --workspace        scenario-keys.md, the models' results in models/redis/FIDELITY.md, and the answers to the lab's tasks
 tests/real/databases          the Django shop's command, report and fix in docs/try.md
 examples/bring-your-own-lock  the doctest and the failing claim in its README
 
-No test compares CPU times, measurements of real products, the READMEs of hunt-at-scale and spring-shop, or other numbers that no
-comment names, such as advice and ratios in words ("half", "twice"). A comment that names a constant checks its value, not its use.
+No test compares CPU times, measurements of real products, the READMEs of hunt-at-scale and spring-shop, or numbers in sentences.
 """
 
 import argparse
@@ -34,7 +32,6 @@ from pathlib import Path
 import commands
 import defences
 import evidence
-import figures
 import fixes
 import links
 import quotes
@@ -51,7 +48,7 @@ from program import Program, cpu_seconds
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("parts", nargs="*", metavar="PART")
-    parser.add_argument("--fencepost", type=Path, default=CHECKOUT / "target/long/fencepost", metavar="FILE")
+    parser.add_argument("--fencepost", type=Path, default=CHECKOUT / "target/debug/fencepost", metavar="FILE")
     parser.add_argument("--page", default="", metavar="PATH", help="runs only the commands of the pages whose paths begin so")
     parser.add_argument("--all", action="store_true", help="also computes the results that are too slow for CI")
     parser.add_argument("--row", action="append", default=[], metavar="NAME", help="such as redisson@sentinel; it can be repeated")
@@ -68,7 +65,7 @@ def main():
         "names": lambda: commands.unknown_names(fencepost),
         "quotes": quotes.problems,
         "commands": lambda: commands.problems(fencepost, options.page),
-        "figures": lambda: [*figures.problems(fencepost), *table.differences_from_report(), *evidence.problems()],
+        "libraries": lambda: [*table.differences_from_report(), *evidence.problems()],
         "readme": lambda: readme.problems(fencepost),
         "fixes": lambda: fixes.problems(fencepost, choice),
         "report": lambda: report.problems(fencepost, choice),

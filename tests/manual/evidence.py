@@ -3,11 +3,15 @@
 import re
 from collections.abc import Iterator
 
-from figures import in_digits
 from pages import read, rows
 from report import locks
 
 FIGURES = "docs/reference/figures.md"
+WORDS = "zero one two three four five six seven eight nine ten eleven twelve".split()
+
+
+def in_digits(text: str) -> str:
+    return re.sub(rf"\b({'|'.join(WORDS)})\b", lambda word: str(WORDS.index(word[0])), text)
 
 
 def problems() -> Iterator[str]:

@@ -8,8 +8,7 @@ import tempfile
 import threading
 
 SLOW_SECONDS = 2
-# `.ci/run` gives these commands the lowest priority, and so at times a tenth of a core.
-TIMEOUT_SECONDS = 3600
+TIMEOUT_SECONDS = 900
 
 
 def cpu_seconds():
