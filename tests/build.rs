@@ -1,4 +1,4 @@
-//! Chooses the tier of the tests, and writes a test for each scenario of the corpus.
+//! Writes a test for each scenario of the corpus.
 
 use std::path::Path;
 use std::{env, fs, io};
@@ -7,10 +7,6 @@ use fencepost_corpus::SCENARIOS;
 
 fn main() -> io::Result<()> {
     println!("cargo::rerun-if-changed=build.rs");
-    // An optimised build has the second tier too.
-    if env::var("PROFILE").is_ok_and(|profile| profile == "release") {
-        println!("cargo::rustc-cfg=long_tests");
-    }
     let mut tests = String::new();
     for name in SCENARIOS.iter().map(|it| it.name) {
         let test = name.replace(|it: char| !it.is_ascii_alphanumeric(), "_");

@@ -1,26 +1,14 @@
-//! Stories live in the test targets of this package; here is what several of them need.
+//! Scenarios and assertions that several test programs share.
 
 use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use fencepost::claim::{Claims as _, Sweep};
+use fencepost::claim::Claims as _;
 use fencepost::faults::{Fault, When, Who};
-use fencepost::judge::{Verdict, ViolationKind};
+use fencepost::judge::ViolationKind;
 use fencepost::scenario::{Backend, Outcome, Recipe, Scenario};
-use fencepost_lessons::lessons;
 use fencepost_scenario::corpus;
-
-/// The seeds of a claim that takes long: `quick` seeds in `cargo test`, and `long` seeds in the second tier.
-pub const fn seeds(quick: u64, long: u64) -> Range<u64> {
-    0..if cfg!(long_tests) { long } else { quick }
-}
-
-/// The seeds of a hunt that takes long. `cargo test` begins at the seed that is known to fail.
-pub const fn seeds_from(failing: u64, end: u64) -> Range<u64> {
-    (if cfg!(long_tests) { 0 } else { failing })..end
-}
 
 /// Asserts that no seed shows the violation with each pause at its written moment. A sweep would also try later ones.
 #[track_caller]
@@ -45,30 +33,6 @@ pub fn finds(claim: impl FnOnce()) -> bool {
     let message = panic.downcast_ref::<String>().expect("a message");
     assert!(message.contains("must be found"), "{message}");
     false
-}
-
-/// Sweeps for claims that take long. They run only their own seeds.
-pub trait ByTier {
-    /// Takes two seeds in `cargo test`, and `long` seeds in the second tier.
-    fn sweep_by_tier(self, long: u64) -> Sweep;
-
-    /// Takes only one seed in `cargo test`, for a claim that is repeated over several large scenarios.
-    fn sweep_once_or(self, long: u64) -> Sweep;
-}
-
-impl ByTier for Scenario {
-    fn sweep_by_tier(self, long: u64) -> Sweep {
-        self.sweep(seeds(2, long)).sample()
-    }
-
-    fn sweep_once_or(self, long: u64) -> Sweep {
-        self.sweep(seeds(1, long)).sample()
-    }
-}
-
-/// Keeps each written fault at its first moment in `cargo test`. The second tier tries the other moments too.
-pub fn with_moments_by_tier(scenario: Scenario) -> Scenario {
-    if cfg!(long_tests) { scenario } else { scenario.but(|s| s.faults = s.written_plan()) }
 }
 
 /// One Redis, Sentinel, RedLock and ZooKeeper, each under its random faults.
@@ -129,48 +93,11 @@ pub fn corpus() -> Vec<(String, Scenario)> {
     names.into_iter().map(|name| (name.to_owned(), of_corpus(name))).collect()
 }
 
-/// Several tests judge the same runs of the corpus.
-static VERDICTS: Mutex<Vec<(Scenario, Verdict)>> = Mutex::new(Vec::new());
-
-/// Several tests read the histories of the lessons. Those of the whole corpus would take too much memory.
-static OUTCOMES: Mutex<Vec<(Scenario, Arc<Outcome>)>> = Mutex::new(Vec::new());
-
-fn is_in_a_lesson(scenario: &Scenario) -> bool {
-    let line = format!("title = {:?}", scenario.title);
-    lessons::all().flat_map(|it| it.steps).any(|step| step.toml.starts_with(&line))
-}
-
-fn without_texts(scenario: &Scenario) -> Scenario {
-    scenario.clone().but(|s| (s.title, s.explain, s.cures) = Default::default())
-}
-
-/// Runs a scenario with its own seed, and keeps the verdict for [`verdict_of`]. A scenario of a lesson runs only once.
+/// Runs a scenario with its own seed.
 ///
 /// # Panics
 ///
 /// The scenario cannot run.
-pub fn outcome_of(scenario: &Scenario) -> Arc<Outcome> {
-    let kept = || OUTCOMES.lock().expect("no holder panics");
-    if let Some((_, outcome)) = kept().iter().find(|it| it.0 == *scenario) {
-        return Arc::clone(outcome);
-    }
-    let outcome = Arc::new(scenario.run(scenario.seed).expect("it runs"));
-    if is_in_a_lesson(scenario) {
-        kept().push((scenario.clone(), Arc::clone(&outcome)));
-    }
-    let judged = (without_texts(scenario), outcome.verdict.clone());
-    VERDICTS.lock().expect("no holder panics").push(judged);
-    outcome
-}
-
-/// The verdict on a scenario with its own seed. The scenario runs unless an equal one has run.
-///
-/// # Panics
-///
-/// The scenario cannot run.
-pub fn verdict_of(scenario: &Scenario) -> Verdict {
-    let wanted = without_texts(scenario);
-    let known =
-        VERDICTS.lock().expect("no holder panics").iter().find(|it| it.0 == wanted).cloned();
-    known.map_or_else(|| outcome_of(scenario).verdict.clone(), |it| it.1)
+pub fn outcome_of(scenario: &Scenario) -> Outcome {
+    scenario.run(scenario.seed).expect("it runs")
 }

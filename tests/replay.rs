@@ -16,33 +16,25 @@ fn race() -> Scenario {
 }
 
 #[test]
-#[ignore = "fails on purpose: the other tests run it and read what it says"]
 fn the_race_never_oversells() {
-    // Not under somebody's `--include-ignored`.
-    if std::env::var_os(INSIDE).is_none() {
-        return;
-    }
-    race().sweep(0..200).must_never(Oversell);
+    fails(|| race().sweep(0..200).must_never(Oversell));
 }
 
 #[test]
-#[ignore = "fails on purpose: another test runs it and reads its log"]
 fn two_claims_are_logged() {
-    if std::env::var_os(INSIDE).is_some() {
+    if is_inside() {
         tracing_subscriber::fmt().with_ansi(false).init();
-        Scenario::redis().sweep(1..300).must_find(Oversell);
-        Scenario::redis().sweep(0..300).must_never(Oversell);
     }
+    Scenario::redis().sweep(1..300).must_find(Oversell);
+    fails(|| Scenario::redis().sweep(0..300).must_never(Oversell));
 }
 
 #[test]
-#[ignore = "the other tests run it and read what it says"]
 fn the_race_oversells() {
     race().sweep(0..200).must_find(Oversell);
 }
 
 #[test]
-#[ignore = "the other tests run it and read what it says"]
 fn two_claims_hold() {
     cured().sweep(0..10).sample().must_never(Oversell);
     let sold_out = Scenario::default().with_faults([restart().after(Duration::from_secs(9))]);
@@ -50,7 +42,6 @@ fn two_claims_hold() {
 }
 
 #[test]
-#[ignore = "another test runs it and reads what it says"]
 fn written_faults_hold() {
     let sale = Scenario::redis().with_faults([restart()]);
     let pause = Fault::pause(Who::Holder).lasting(Duration::from_millis(500));
@@ -61,13 +52,12 @@ fn written_faults_hold() {
 }
 
 #[test]
-#[ignore = "fails on purpose: another test runs it and reads what it says"]
 fn get_then_del_survives_a_pause() {
-    if std::env::var_os(INSIDE).is_some() {
+    fails(|| {
         let pause = Fault::pause(Who::Holder).lasting(Duration::from_secs(5)).anytime();
         let sale = Scenario::redis().with_lock(Recipe::SetNxGetDel(Default::default()));
         sale.with_faults([pause]).sweep(3..5).must_never(ForeignRelease);
-    }
+    });
 }
 
 fn restart() -> Fault {
@@ -81,17 +71,31 @@ fn cured() -> Scenario {
 /// Set for the tests that this program runs itself.
 const INSIDE: &str = "FENCEPOST_RUN_BY_ANOTHER_TEST";
 
+fn is_inside() -> bool {
+    std::env::var_os(INSIDE).is_some()
+}
+
+/// Asserts that a claim fails. If another test runs this one, the failure is left for it to read.
+fn fails(claim: fn()) {
+    if is_inside() {
+        return claim();
+    }
+    assert!(std::panic::catch_unwind(claim).is_err(), "the claim holds");
+}
+
 /// Runs one of the tests above with these variables.
 fn test(name: &str, variables: &[(&str, &str)]) -> Output {
     let this = std::env::current_exe().expect("a program");
     Command::new(this)
-        .args(["--exact", name, "--include-ignored", "--show-output"])
+        .args(["--exact", name, "--show-output"])
         .env(INSIDE, "1")
         .env_remove("FENCEPOST_SEED")
         .env_remove("FENCEPOST_SEEDS")
         .env_remove("MADSIM_TEST_SEED")
         .env_remove("MADSIM_TEST_NUM")
         .env_remove("RUST_TEST_NOCAPTURE")
+        .env_remove("NEXTEST")
+        .env_remove("NEXTEST_TEST_NAME")
         .envs(variables.iter().copied())
         .output()
         .expect("starts")
@@ -124,7 +128,6 @@ fn a_failing_claim_names_its_seed_and_the_command_that_replays_it() {
     let program = std::env::current_exe().expect("a program");
     let profile = match program.ancestors().nth(2).and_then(|it| it.file_name()?.to_str()) {
         Some("release") => " --release",
-        Some("long") => " --profile long",
         _ => "",
     };
     let cargo = format!(
@@ -161,7 +164,6 @@ fn fencepost_seed_replays_one_seed_and_shows_it() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn fencepost_seeds_runs_another_range() {
     let (guilty, innocent) = guilty_and_innocent();
     let only = |seed: u64| format!("{seed}..{}", seed + 1);

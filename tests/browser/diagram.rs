@@ -1,4 +1,4 @@
-//! The diagrams of runs, as SVG and in Mermaid. `.ci/run browser` installs Mermaid.
+//! The diagrams of runs, as SVG and in Mermaid. `.ci/nightly browser` installs Mermaid.
 
 use std::path::Path;
 
@@ -16,7 +16,7 @@ const HUNTS: [&str; 4] = ["single-redis", "sentinel", "redlock", "zookeeper"];
 
 fn with_mermaid() -> Browser {
     let script = Path::new(env!("CARGO_MANIFEST_DIR"))
-        .join("../target/mermaid/node_modules/mermaid/dist/mermaid.min.js");
+        .join("../../target/mermaid/node_modules/mermaid/dist/mermaid.min.js");
     let script = script.canonicalize().expect("npm install --prefix target/mermaid mermaid@11");
     let page = format!(
         "<!DOCTYPE html><meta charset=utf-8><script src='file://{}'></script><script>{}</script><body>",

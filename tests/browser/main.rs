@@ -45,7 +45,7 @@ fn write_page(name: &str, page: &str) -> String {
 }
 
 fn seed_file(name: &str) -> Scenario {
-    let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../seeds");
+    let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../seeds");
     Scenario::read(&folder.join(name)).unwrap_or_else(|error| panic!("{error}"))
 }
 

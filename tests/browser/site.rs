@@ -1,4 +1,4 @@
-//! The static site, in a sub-folder of a plain file server. `.ci/run site` builds it into `target/site` and runs these tests.
+//! The static site, in a sub-folder of a plain file server. `.ci/nightly site` builds it into `target/site` and runs these tests.
 
 mod check;
 mod same;
@@ -33,7 +33,7 @@ impl Site {
         let root = Path::new(env!("CARGO_TARGET_TMPDIR")).join("site").join(name);
         let _ = fs::remove_dir_all(&root);
         fs::create_dir_all(root.join(FOLDER)).expect("a folder");
-        let built = Path::new(env!("CARGO_MANIFEST_DIR")).join("../target/site");
+        let built = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../target/site");
         for file in fs::read_dir(built).expect("`sim/site/build` writes target/site") {
             let file = file.expect("a file");
             fs::copy(file.path(), root.join(FOLDER).join(file.file_name())).expect("a copy");

@@ -12,7 +12,7 @@ const LEFT: &str = "\u{e012}";
 const PAGE_UP: &str = "\u{e00e}";
 
 fn open(window: Window, slide: &str) -> Browser {
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/slides.html");
+    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/slides.html");
     let browser = Browser::start(window);
     browser.open(&format!("file://{}#{slide}", file.canonicalize().expect("the slides").display()));
     browser

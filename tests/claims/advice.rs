@@ -5,6 +5,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use fencepost::judge::Level;
 use fencepost::prelude::*;
 use fencepost_report::html::{animated, page_with_fix};
+use fencepost_scale::{every, first, scaled};
 use fencepost_scenario::fix::{Change, Fix, NEEDS_SYNCHRONOUS_REPLICATION, Syntax};
 use fencepost_stories::{corpus, of_corpus, outcome_of, systems, with_stale_holder};
 use fencepost_timeline::explain::Advice;
@@ -51,19 +52,19 @@ fn the_fix_for_a_split_brain_survives_20_seeds() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_fix_for_each_failure_of_the_corpus_survives_20_seeds() {
     let of_scenario =
         |(name, scenario): (String, Scenario)| Some((name, failures_with_fix(&scenario)?));
-    let mut all: Vec<_> = corpus().into_par_iter().filter_map(of_scenario).collect();
-    assert!(all.len() > 100, "only {} scenarios get a fix", all.len());
+    let mut all: Vec<_> =
+        Vec::from_iter(every(7, corpus())).into_par_iter().filter_map(of_scenario).collect();
+    assert!(all.len() > scaled(14, 100), "only {} scenarios get a fix", all.len());
     all.retain(|(_, failures)| !failures.is_empty());
     assert!(all.is_empty(), "{all:#?}");
 }
 
 #[test]
 fn no_page_offers_the_token_of_a_lock_on_redis() {
-    for name in LUCKY {
+    for name in first(2, LUCKY) {
         let scenario = of_corpus(name);
         let page = page_with_fix(&scenario, &outcome_of(&scenario), None);
         assert!(page.contains("<code>--set shop.token_from=store</code>"), "{name}");

@@ -3,7 +3,8 @@
 use fencepost::judge::ViolationKind::{ForeignRelease, Oversell, StuckLock, TwoHolders};
 use fencepost::prelude::*;
 use fencepost_core::random::Random;
-use fencepost_stories::{finds, seeds};
+use fencepost_scale::seeds;
+use fencepost_stories::finds;
 
 const SECOND: Duration = Duration::from_secs(1);
 
@@ -25,7 +26,6 @@ fn only_another_moment_shows(kind: ViolationKind, sale: Scenario, fault: Fault) 
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_pause_meets_a_renewal_in_a_later_turn() {
     let etcd = Scenario::redis().with_lock(Recipe::EtcdMutex(Default::default()));
     only_another_moment_shows(Oversell, etcd.with_lease(12 * SECOND), pause(9));
@@ -44,7 +44,6 @@ fn a_crash_comes_between_setnx_and_expire() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_master_dies_before_it_replicates() {
     let sale = Scenario::sentinel().with_lease(8 * SECOND).with_work(6 * SECOND);
     only_another_moment_shows(TwoHolders, sale, Fault::power_loss(Who::Master).at(When::StockSeen));
@@ -107,7 +106,6 @@ fn drawn_case(case: u64) -> (Scenario, Fault, ViolationKind) {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn anytime_finds_whatever_the_same_fault_finds_at_any_written_event() {
     let mut failing = 0;
     for case in seeds(8, 120) {

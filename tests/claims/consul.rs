@@ -10,7 +10,6 @@ fn fenced() -> Scenario {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_store_that_checks_the_lock_index_is_safe_although_holders_overlap() {
     of_corpus("consul").sweep(500..800).must_find(Oversell);
     fenced().sweep(500..800).must_find(TwoHolders);
@@ -18,7 +17,6 @@ fn a_store_that_checks_the_lock_index_is_safe_although_holders_overlap() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn only_the_lock_index_starts_again_with_a_deleted_key() {
     let deleting = |name| {
         fenced()
@@ -30,7 +28,6 @@ fn only_the_lock_index_starts_again_with_a_deleted_key() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_longest_lock_delay_outlasts_the_wait_of_a_holder_that_is_cut_off() {
     let cut_off = |seconds| {
         of_corpus("consul-cut-holder").but(|s| {

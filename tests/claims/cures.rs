@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use fencepost::report;
 use fencepost::scenario::{Fencing, Scenario};
 use fencepost_lessons::lessons;
-use fencepost_stories::{corpus, outcome_of, verdict_of};
+use fencepost_stories::{corpus, outcome_of};
 
 /// An operator cures these failures, by another way to restart servers or to set clocks. So the fault is the change.
 const OF_OPERATORS: [&str; 4] =
@@ -43,7 +43,7 @@ fn each_cure_fails_without_its_change() {
             // A hunt of a cure needs a fault, also if its failure needs none.
             assert!(undone.faults == failure.faults || failure.faults.is_empty(), "{name}");
 
-            let [cured, broken] = [cure, &undone].map(verdict_of);
+            let [cured, broken] = [cure, &undone].map(|scenario| outcome_of(scenario).verdict);
             assert_eq!(Some(broken.kinds()), failure.expect, "{name} without its change");
             let is_cured = match named == FALSE_ERROR.0 {
                 true => {

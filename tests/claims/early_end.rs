@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use fencepost::scenario::{Backend, Recipe, Scenario};
-use fencepost_stories::seeds;
+use fencepost_scale::{scaled, seeds};
 use rayon::prelude::*;
 
 fn sale(lock: &Recipe, backend: &Backend) -> Scenario {
@@ -14,7 +14,7 @@ fn sale(lock: &Recipe, backend: &Backend) -> Scenario {
 fn the_verdict_of_a_hunt_is_that_of_the_whole_run() {
     let locks = Recipe::list().iter().filter(|lock| lock.is_lock());
     let sales = locks.flat_map(|lock| lock.backends().into_iter().map(|it| sale(lock, &it)));
-    let sales = sales.step_by(if cfg!(long_tests) { 1 } else { 12 });
+    let sales = sales.step_by(scaled(3, 1));
     sales.collect::<Vec<_>>().into_par_iter().for_each(|scenario| {
         let scenario = scenario.under(&[], 4);
         for seed in seeds(1, 12) {

@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
+use fencepost::claim::Claims as _;
 use fencepost::judge::ViolationKind::{TokenRegression, TwoHolders};
 use fencepost::scenario::{Backend, Recipe, Scenario, ZooKeeper};
 use fencepost_faults::{Action, Fault, REQUESTER, Start, Trigger};
 use fencepost_redis::model::server::{AppendFsync, Persistence, RedisSettings};
-use fencepost_stories::ByTier as _;
 
 /// A second after the first grant, a server loses its disk and is back soon.
 fn loses_disk(node: &str) -> Fault {
@@ -33,7 +33,7 @@ fn an_ensemble_forgets_nothing_if_one_server_loses_its_disk() {
             s.faults = vec![loses_disk(server)];
         });
         for kind in [TwoHolders, TokenRegression] {
-            scenario.clone().sweep_by_tier(30).must_never(kind);
+            scenario.clone().sweep(0..30).sample().must_never(kind);
         }
     }
 }

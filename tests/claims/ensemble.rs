@@ -1,6 +1,6 @@
 //! An ensemble of ZooKeeper in the world: what its clients were told is written is there at the end, whatever
 //! befell a minority of it, and an epoch has one leader.
-//! `FENCEPOST_SEEDS=0..50000 .ci/long --test claims ensemble::` is the long suite.
+//! `FENCEPOST_SEEDS=0..50000 cargo test --workspace --test claims ensemble::` is the long suite.
 
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
@@ -212,7 +212,7 @@ fn check(seed: u64) -> Shown {
 fn whatever_befalls_a_minority_nothing_that_was_answered_is_lost_and_no_server_differs() {
     let seeds = match std::env::var("FENCEPOST_SEEDS") {
         Ok(range) => fencepost_scenario::seeds::parse_range(&range).expect("a range of seeds"),
-        Err(_) => fencepost_stories::seeds(2, 100),
+        Err(_) => fencepost_scale::seeds(10, 100),
     };
     let runs = seeds.end - seeds.start;
     let shown: Vec<Shown> = seeds.into_par_iter().map(check).collect();

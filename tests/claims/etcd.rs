@@ -3,6 +3,7 @@
 use fencepost::claim::Claims as _;
 use fencepost::judge::ViolationKind::{self, Oversell, TokenRegression, TwoHolders};
 use fencepost::scenario::{Outcome, Recipe, Scenario};
+use fencepost_scale::{first, seeds};
 use fencepost_scenario::scenario::Version;
 use fencepost_stories::of_corpus;
 
@@ -26,17 +27,15 @@ fn variants() -> Vec<Scenario> {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_write_that_compares_the_key_of_a_mutex_never_oversells() {
-    for scenario in variants().into_iter().filter(|it| !it.lock.is_role()) {
+    for scenario in first(1, variants().into_iter().filter(|it| !it.lock.is_role())) {
         scenario.clone().sweep(0..200).must_find(TwoHolders);
-        scenario.sweep(0..200).must_hold("the books are right", lacks(Oversell));
+        scenario.sweep(seeds(100, 200)).must_hold("the books are right", lacks(Oversell));
     }
 }
 
 /// A write that has timed out can take effect later, and the leader's key is still the same then.
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_key_of_a_leader_does_not_stop_its_own_late_write() {
     for scenario in variants().into_iter().filter(|it| it.lock.is_role()) {
         scenario.sweep(0..200).must_find(Oversell);
@@ -44,7 +43,6 @@ fn the_key_of_a_leader_does_not_stop_its_own_late_write() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_same_faults_oversell_with_a_plain_write() {
     let plain = of_corpus("etcd").but(|s| {
         if let Recipe::EtcdMutex(lock) = &mut s.lock {
@@ -55,9 +53,8 @@ fn the_same_faults_oversell_with_a_plain_write() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn create_revisions_grow_from_holder_to_holder() {
-    for scenario in variants() {
-        scenario.sweep(0..200).must_hold("tokens grow", lacks(TokenRegression));
+    for scenario in first(1, variants()) {
+        scenario.sweep(seeds(100, 200)).must_hold("tokens grow", lacks(TokenRegression));
     }
 }

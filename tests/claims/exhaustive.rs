@@ -1,13 +1,7 @@
-//! Every placement of faults, not some of them: what no single fault does to a fenced sale on an ensemble, and, in the
-//! long suite, no two.
+//! Exhaustive placement of faults: no single fault makes a fenced sale on an ensemble oversell, and no pair does.
 //!
-//! ```text
-//! .ci/long --test claims exhaustive:: -- --ignored --nocapture
-//! FENCEPOST_SHARD=1/8 .ci/long --test claims any_kinds -- --ignored --nocapture
-//! ```
-//!
-//! Two pauses or crashes are 178,000 placements, two faults of any kinds 5,446,651, at 0.5 to 1.1 ms of one core each:
-//! half an hour or more of two cores, which `FENCEPOST_SHARD` divides.
+//! Two pauses or crashes have 178,000 placements, and two faults of any kinds have 5,446,651. Each takes about a
+//! millisecond, so the tests of pairs run one shard. `FENCEPOST_SHARD=I/N` chooses another, and `1/1` runs them all.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -18,6 +12,7 @@ use fencepost_core::shop::Fencing;
 use fencepost_explore::exhaust::{Exhaust, ExhaustReport};
 use fencepost_explore::hunt::Shard;
 use fencepost_faults::FaultKind;
+use fencepost_scale::scaled;
 use fencepost_stories::sale;
 use fencepost_zookeeper::locks::zookeeper::ZooKeeperLockSettings;
 
@@ -55,7 +50,6 @@ fn is_complete(report: &ExhaustReport) {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn no_single_fault_makes_a_fenced_sale_on_an_ensemble_oversell() {
     let exhaust = Exhaust::of(fenced_sale(), 1).expect("runs").at_changes();
     let report = exhaust.run().expect("threads");
@@ -64,34 +58,27 @@ fn no_single_fault_makes_a_fenced_sale_on_an_ensemble_oversell() {
     is_complete(&report);
 }
 
-#[test]
-#[ignore = "takes minutes: two faults at a time"]
-fn nor_do_two_pauses_or_crashes() {
-    let kinds = BTreeSet::from([FaultKind::Pause, FaultKind::Crash]);
-    let exhaust = Exhaust::of(fenced_sale(), 2).expect("runs").at_changes();
-    let report = exhaust.only(&kinds).run().expect("threads");
-    println!("{}", fencepost_explore::exhaust::text(&report));
+/// Runs one of `shards` shards of the placements.
+fn holds_in_a_shard(exhaust: Exhaust, shards: u32) {
+    let shard = std::env::var("FENCEPOST_SHARD").unwrap_or_else(|_| format!("1/{shards}"));
+    let shard = Shard::parse(&shard).expect("FENCEPOST_SHARD=I/N");
+    let report = exhaust.shard(shard).run().expect("threads");
     holds_within_its_bound(&report);
-    is_complete(&report);
+    let own = shard.seeds(&(0..report.placements));
+    assert_eq!(report.counts.seeds, own.end - own.start, "all of its part are run");
+    if own == (0..report.placements) {
+        is_complete(&report);
+    }
 }
 
 #[test]
-#[ignore = "takes half an hour and more: two faults at a time, of all kinds; FENCEPOST_SHARD=I/N runs a part"]
+fn nor_do_two_pauses_or_crashes() {
+    let kinds = BTreeSet::from([FaultKind::Pause, FaultKind::Crash]);
+    let exhaust = Exhaust::of(fenced_sale(), 2).expect("runs").at_changes();
+    holds_in_a_shard(exhaust.only(&kinds), scaled(500, 1));
+}
+
+#[test]
 fn nor_do_two_of_any_kinds() {
-    let shard = std::env::var("FENCEPOST_SHARD").ok();
-    let shard = shard.map(|text| Shard::parse(&text).expect("FENCEPOST_SHARD=I/N"));
-    let mut exhaust = Exhaust::of(fenced_sale(), 2).expect("runs").at_changes();
-    if let Some(shard) = shard {
-        exhaust = exhaust.shard(shard);
-    }
-    let report = exhaust.run().expect("threads");
-    println!("{}", fencepost_explore::exhaust::text(&report));
-    holds_within_its_bound(&report);
-    match shard {
-        Some(shard) => {
-            let own = shard.seeds(&(0..report.placements));
-            assert_eq!(report.counts.seeds, own.end - own.start, "all of its part are run");
-        }
-        None => is_complete(&report),
-    }
+    holds_in_a_shard(Exhaust::of(fenced_sale(), 2).expect("runs").at_changes(), scaled(15_000, 50));
 }

@@ -10,8 +10,9 @@ use fencepost::prelude::*;
 use fencepost::scenario::Outcome;
 use fencepost::world::history::RecordId;
 use fencepost_product::log::{Sent, Shown};
+use fencepost_scale::{every, scaled, seeds};
 use fencepost_scenario::products::PRODUCTS;
-use fencepost_stories::{corpus, of_corpus, seeds, systems};
+use fencepost_stories::{corpus, of_corpus, systems};
 use fencepost_world::judge::holds;
 use fencepost_world::replay::Detail;
 use rayon::prelude::*;
@@ -94,7 +95,7 @@ faults = [
 ]"#;
     let sale = Scenario::from_toml("rolling", file).unwrap();
     let story = sale.story(&sale.run(0).unwrap());
-    assert!(story.contains("redis-3 crashes") && !story.contains("still has the lock"), "{story}");
+    insta::assert_snapshot!(story);
 }
 
 #[test]
@@ -287,26 +288,22 @@ fn random_runs_print_only_what_their_history_has() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_corpus_prints_only_what_its_history_has_and_omits_no_step() {
-    let checked = corpus().into_par_iter().map(|(name, sale)| {
+    let checked = Vec::from_iter(every(3, corpus())).into_par_iter().map(|(name, sale)| {
         let outcome = sale.run(sale.seed).unwrap();
         check_timeline(&name, &sale, &outcome);
         crate::story_gaps::check_any_run(&sale, &outcome);
         check_printed_pairs(&name, &sale, &outcome)
     });
-    assert!(checked.sum::<usize>() > 2_000);
+    assert!(checked.sum::<usize>() > scaled(500, 2_000));
 }
 
 /// `corpus` holds that the snapshots are the output. Their header has one line more than the commands of `run`.
 #[test]
 fn the_corpus_fits_on_a_screen() {
     let mut lines = Vec::from_iter(fencepost_scenario::corpus::scenarios().iter().map(|it| {
-        let path = format!(
-            "{}/claims/snapshots/claims__corpus__{}.snap",
-            env!("CARGO_MANIFEST_DIR"),
-            it.name
-        );
+        let path =
+            format!("{}/../corpus/snapshots/corpus__{}.snap", env!("CARGO_MANIFEST_DIR"), it.name);
         std::fs::read_to_string(path).unwrap().lines().count() - 1
     }));
     lines.sort_unstable();

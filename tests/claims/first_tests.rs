@@ -8,6 +8,7 @@ use fencepost::judge::ViolationKind::{Oversell, StuckLock, TwoHolders};
 use fencepost::models::locks::redis::RedisLockSettings;
 use fencepost::prelude::*;
 use fencepost_core::random::Random;
+use fencepost_scale::{first, scaled, seeds};
 
 const SECOND: Duration = Duration::from_secs(1);
 
@@ -50,7 +51,6 @@ fn a_crash_without_a_moment_comes_between_setnx_and_expire() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_stock_in_redis_does_not_survive_its_master() {
     let waits = Recipe::SetNx(RedisLockSettings { wait_replicas: 1, ..Default::default() });
     let locked = Scenario::sentinel().with_stock_in(StockPlace::Redis);
@@ -62,17 +62,24 @@ fn a_stock_in_redis_does_not_survive_its_master() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_lost_lock_fails_with_longer_work_unless_the_test_has_set_its_work() {
-    for sale in [
-        Scenario::sentinel().with_faults(master_dies()),
-        Scenario::zookeeper().with_faults([Fault::partition([Who::Holder]).lasting(30 * SECOND)]),
-    ] {
+    for sale in first(
+        1,
+        [
+            Scenario::sentinel().with_faults(master_dies()),
+            Scenario::zookeeper()
+                .with_faults([Fault::partition([Who::Holder]).lasting(30 * SECOND)]),
+        ],
+    ) {
         let message = fails_with_a_story(sale.clone(), 20, Oversell);
         let (_, advice) = message.split_once("with_work(Duration::from_millis(").expect(&message);
         let work = Duration::from_millis(advice.split(')').next().unwrap().parse().unwrap());
         let again = fails_with_a_story(sale.clone().with_work(work), 20, Oversell);
-        assert!(!again.contains("short work"), "{again}");
+        assert_eq!(
+            [&message, &again].map(|text| text.contains("with_work(")),
+            [true, false],
+            "{again}"
+        );
         assert!(red(|| sale.clone().sweep(0..20).must_hold("right books", books)).is_some());
         sale.with_work(SECOND / 2).sweep(0..20).must_never(Oversell);
     }
@@ -94,9 +101,8 @@ fn a_lock_that_lasts_its_whole_lease_needs_no_longer_work() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_sweep_of_the_default_scenario_finds_each_broken_lock_and_passes_its_fix() {
-    for lock in ["set-nx", "redisson", "redlock", "curator", "etcd-mutex"] {
+    for lock in first(1, ["set-nx", "redisson", "redlock", "curator", "etcd-mutex"]) {
         let sale = Scenario::default().with_lock(Recipe::named(lock).expect(lock));
         for sale in [sale.clone(), sale.under(&[], 3)] {
             fails_with_a_story(sale.clone(), 10, Oversell);
@@ -117,14 +123,16 @@ fn a_test_can_ask_for_no_faults() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn each_fault_works_in_a_shop_without_a_lock() {
-    for fault in [
-        Fault::power_loss(Who::Master),
-        Fault::failover(),
-        Fault::pause(Who::Holder).lasting(5 * SECOND),
-        Fault::late_write(Who::Holder).lasting(5 * SECOND),
-    ] {
+    for fault in first(
+        2,
+        [
+            Fault::power_loss(Who::Master),
+            Fault::failover(),
+            Fault::pause(Who::Holder).lasting(5 * SECOND),
+            Fault::late_write(Who::Holder).lasting(5 * SECOND),
+        ],
+    ) {
         let sale = script_and_update().with_faults([fault]);
         assert_eq!(sale.run(0).unwrap().oversold(), 0);
         sale.sweep(0..3).must_never(Oversell);
@@ -133,17 +141,18 @@ fn each_fault_works_in_a_shop_without_a_lock() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn any_pinned_seed_of_a_correct_shop_passes() {
     for sale in [script_and_update(), Scenario::redis().with_token(TokenFrom::Store)] {
         let misses = |seed| sale.run(seed).unwrap().run.faults.iter().all(|it| !it.fired);
-        assert!((0..200).any(misses), "no seed tests the rule");
-        (0..200).for_each(|seed| sale.clone().sweep(seed..seed + 1).must_never(Oversell));
+        let missing = Vec::from_iter((0..200).filter(|seed| misses(*seed)));
+        assert!(!missing.is_empty(), "no seed tests the rule");
+        for seed in first(3, missing).chain(seeds(10, 200)) {
+            sale.clone().sweep(seed..seed + 1).must_never(Oversell);
+        }
     }
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_few_lucky_seeds_do_not_pass_a_broken_lock() {
     let sale = Scenario::zookeeper().with_work(SECOND / 100).under(&[FaultKind::Pause], 1);
     sale.clone().sweep(0..10).sample().must_never(TwoHolders);
@@ -160,7 +169,6 @@ fn a_setting_without_an_effect_fails_the_test() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_kind_of_fault_without_an_effect_fails_a_test_only_if_it_is_alone() {
     let sale = || Scenario::redis().with_token(TokenFrom::Store);
     sale().under(&[FaultKind::Pause, FaultKind::SlowDisk], 6).sweep(0..100).must_never(Oversell);
@@ -219,8 +227,10 @@ fn missed_by_plain_tests(cases: std::ops::Range<u64>) -> Vec<String> {
         let sale = drawn_sale(case);
         let check =
             Check::new(Question::of_file("sale", &sale.to_toml(), &[]).expect("a question"));
-        let report =
-            check.troubles(&mut |_| std::ops::ControlFlow::Continue(())).expect("a report");
+        let report = check
+            .rates(false)
+            .troubles(&mut |_| std::ops::ControlFlow::Continue(()))
+            .expect("a report");
         let master =
             if sale.lock.as_str() == "redlock" { Who::Node("redis-1") } else { Who::Master };
         let margins = report.margins.iter().filter_map(|it| {
@@ -260,13 +270,7 @@ fn missed_by_plain_tests(cases: std::ops::Range<u64>) -> Vec<String> {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
-fn a_plain_test_on_few_servers_fails_wherever_check_loses_data() {
-    assert_eq!(missed_by_plain_tests(0..4), ["pause of etcd-mutex"]);
-}
-
-#[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
-fn a_plain_test_on_many_servers_fails_wherever_check_loses_data() {
-    assert_eq!(missed_by_plain_tests(4..8), ["pause of curator"]);
+fn a_plain_test_fails_wherever_check_loses_data() {
+    let known: &[&str] = scaled(&[], &["pause of etcd-mutex", "pause of curator"]);
+    assert_eq!(missed_by_plain_tests(seeds(1, 8)), known);
 }

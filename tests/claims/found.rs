@@ -7,21 +7,17 @@
 
 use std::collections::BTreeSet;
 use std::fmt::{self, Write as _};
-use std::fs;
-use std::time::Duration;
 
 use fencepost::judge::ViolationKind;
 use fencepost::scenario::Scenario;
 use fencepost_explore::hunt::Hunt;
 use fencepost_faults::FaultKind;
+use fencepost_scale::{every, first, scaled};
 use fencepost_stories::corpus;
 use rayon::prelude::*;
 
 /// A search gives up after so many seeds.
 const SEEDS: u64 = 3_000;
-
-/// How many ranges of seeds are timed. One range says little about a rare failure.
-const ROUNDS: u64 = 5;
 
 /// The highest number of faults in a run, as in the hunts of `seeds/hunts`.
 const MAX: u32 = 6;
@@ -47,7 +43,6 @@ struct Find {
     seed: u64,
     /// How many events all runs had so far, this one included.
     events: u64,
-    cpu: Duration,
 }
 
 impl Search {
@@ -74,11 +69,11 @@ impl Search {
         Some(Self { scenario, required, wanted })
     }
 
-    /// The first find of each wanted kind from a seed on, in the order of the kinds.
-    fn run(&self, from: u64) -> Vec<Option<Find>> {
+    /// The first find of each wanted kind, in the order of the kinds.
+    fn run(&self) -> Vec<Option<Find>> {
         let mut found: Vec<Option<Find>> = vec![None; self.wanted.len()];
-        let (mut events, before) = (0, cpu_time());
-        for seed in from..from + SEEDS {
+        let mut events = 0;
+        for seed in 0..SEEDS {
             if found.iter().all(Option::is_some) {
                 break;
             }
@@ -93,19 +88,12 @@ impl Search {
             let shown = outcome.verdict.kinds();
             for (kind, find) in self.wanted.iter().zip(&mut found) {
                 if shown.contains(kind) && find.is_none() {
-                    *find = Some(Find { seed, events, cpu: cpu_time().saturating_sub(before) });
+                    *find = Some(Find { seed, events });
                 }
             }
         }
         found
     }
-}
-
-/// How long this thread has used a processor. Zero on systems other than Linux.
-fn cpu_time() -> Duration {
-    let text = fs::read_to_string("/proc/thread-self/schedstat").unwrap_or_default();
-    let nanos = text.split_whitespace().next().and_then(|nanos| nanos.parse().ok());
-    Duration::from_nanos(nanos.unwrap_or_default())
 }
 
 /// A kind of violation that a scenario of the corpus shows, and its finds: by all kinds of faults, and
@@ -117,11 +105,11 @@ struct Row {
 }
 
 /// Carries out all searches, on every core.
-fn search_all(from: u64) -> Vec<Row> {
-    let corpus = corpus();
+fn search_all() -> Vec<Row> {
+    let corpus: Vec<_> = every(25, corpus()).collect();
     let rows = corpus.into_par_iter().flat_map_iter(|(name, own)| {
         let [all, its_own] = [Draw::AllKinds, Draw::OwnKinds]
-            .map(|draw| Search::new(own.clone(), draw).map(|search| search.run(from)));
+            .map(|draw| Search::new(own.clone(), draw).map(|search| search.run()));
         let kinds = own.expect.unwrap_or_default().into_iter();
         let finds = all.into_iter().flatten().zip(its_own.into_iter().flatten());
         let rows = kinds.zip(finds).map(move |(kind, (all, its_own))| Row {
@@ -152,60 +140,23 @@ impl fmt::Display for Row {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn random_faults_find_each_failure_of_the_corpus() {
-    let rows = search_all(0);
-    assert!(rows.len() > 150, "only {} kinds of violations", rows.len());
+    let rows = search_all();
+    assert!(rows.len() > scaled(5, 150), "only {} kinds of violations", rows.len());
     let table = table(&rows);
     let missed = |row: &&Row| row.finds.iter().any(Option::is_none);
     let missed: Vec<String> = rows.iter().filter(missed).map(Row::to_string).collect();
     assert!(missed.is_empty(), "not found below seed {SEEDS}: {missed:#?}\n{table}");
-    insta::assert_snapshot!(table);
-}
-
-/// `.ci/long --test claims found:: -- --ignored --nocapture`
-#[test]
-#[ignore = "prints how much time of a processor each search takes"]
-fn how_soon_random_faults_find_each_failure_of_the_corpus() {
-    let rounds: Vec<Vec<Row>> = (0..ROUNDS).map(|round| search_all(round * SEEDS)).collect();
-    println!("medians of {ROUNDS} ranges of {SEEDS} seeds, in milliseconds\n");
-    println!("{:49} {:>20} {:>20}", "", "all kinds of faults", "its own kinds");
-    let mut all = [Vec::new(), Vec::new()];
-    for (place, Row { scenario, kind, .. }) in rounds[0].iter().enumerate() {
-        let medians = [0, 1].map(|column| {
-            // What a range does not find takes longer than any find.
-            let finds = rounds.iter().map(|rows| rows[place].finds[column]);
-            let mut times: Vec<Duration> =
-                finds.map(|find| find.map_or(Duration::MAX, |find| find.cpu)).collect();
-            times.sort_unstable();
-            times[times.len() / 2]
-        });
-        let [all_kinds, own] = medians.map(shown);
-        println!("{scenario:31} {kind:17} {all_kinds:>20} {own:>20}");
-        all.iter_mut().zip(medians).for_each(|(all, median)| all.push(median));
-    }
-    for (mut times, name) in all.into_iter().zip(["all kinds of faults", "its own kinds"]) {
-        times.sort_unstable();
-        let at = |percent: usize| shown(times[(times.len() - 1) * percent / 100]);
-        let late = times.iter().filter(|time| **time > Duration::from_secs(1)).count();
-        let (middle, high, most) = (at(50), at(95), at(100));
-        println!("{name}: median {middle}, 95 % within {high}, longest {most}, {late} over 1000");
-        assert!(!times.contains(&Duration::MAX), "with {name}, most ranges miss some failure");
-    }
-}
-
-fn shown(time: Duration) -> String {
-    if time == Duration::MAX { "-".to_owned() } else { time.as_millis().to_string() }
+    insta::assert_snapshot!(scaled("a_sample_of_the_corpus", "the_whole_corpus"), table);
 }
 
 /// With `--nocapture`, it prints the table of the benchmarks.
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn focused_faults_make_more_runs_fail() {
     const RUNS: u64 = 400;
     println!("| hunt | drawn one by one | focused |\n|---|--:|--:|");
-    for name in ["single-redis", "sentinel", "cluster", "redlock", "zookeeper", "rows"] {
-        let file = format!("{}/../seeds/hunts/{name}.toml", env!("CARGO_MANIFEST_DIR"));
+    for name in first(1, ["single-redis", "sentinel", "cluster", "redlock", "zookeeper", "rows"]) {
+        let file = format!("{}/../../seeds/hunts/{name}.toml", env!("CARGO_MANIFEST_DIR"));
         let hunt = Scenario::read(file.as_ref()).unwrap_or_else(|error| panic!("{error:?}"));
         let [plain, focused] = [false, true].map(|is_focused| {
             let scenario = hunt

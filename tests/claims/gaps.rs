@@ -1,7 +1,11 @@
 //! Each reason why a run could not have shown a failure has a run, and a similar run without that reason.
 
-use fencepost::judge::ViolationKind::{Deadlock, Oversell, StuckLock, TokenRegression};
+use fencepost::judge::ViolationKind::{
+    Deadlock, Oversell, StuckLock, TokenRegression, TooManyHolders,
+};
 use fencepost::prelude::*;
+use fencepost_core::shop::SecondLock::{OppositeOrder, SameOrder};
+use fencepost_redis::locks::redis_semaphore::RedisSemaphoreSettings;
 use fencepost_scenario::evidence::Question::{self, About, Anything};
 use fencepost_scenario::evidence::Untested::{self, *};
 
@@ -81,6 +85,29 @@ fn a_run_has_to_outlast_the_paused_holder() {
     let sale =
         |seconds| lasting(15, sale().with_token(TokenFrom::Store).with_faults([pause(seconds)]));
     assert_eq!([1, 30].map(|it| reason(&sale(it), Anything)), [None, Some(TooShort)]);
+}
+
+#[test]
+fn a_semaphore_needs_more_clients_than_permits() {
+    let mut settings = RedisSemaphoreSettings::default();
+    settings.permits = 3;
+    let sale =
+        |buyers| sale().with_lock(Recipe::RedisSemaphore(settings.clone())).with_buyers(buyers);
+    assert_eq!([3, 4].map(|it| reason(&sale(it), About(TooManyHolders))), [Some(NoRival), None]);
+}
+
+#[test]
+fn a_run_with_two_locks_in_opposite_order_has_to_be_long_enough_for_a_deadlock() {
+    let sale = |order, seconds| {
+        let sale = sale().with_lease(SECOND).with_token(TokenFrom::Store);
+        lasting(
+            seconds,
+            sale.but(|s| (s.shop.lock_use.second_lock, s.stuck_after) = (order, Some(30 * SECOND))),
+        )
+    };
+    let cases = [(OppositeOrder, 15), (OppositeOrder, 90), (SameOrder, 15)];
+    let reasons = cases.map(|(order, seconds)| reason(&sale(order, seconds), Anything));
+    assert_eq!(reasons, [Some(TooShort), None, None]);
 }
 
 #[test]

@@ -2,7 +2,6 @@
 
 use fencepost::prelude::*;
 
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 #[test]
 fn the_lease_outlasts_only_a_short_pause() {
     let second = Duration::from_secs(1);

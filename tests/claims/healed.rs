@@ -13,7 +13,7 @@ use fencepost_faults::FaultKind::{
 use fencepost_faults::{Action, Fault, Start, Trigger};
 use fencepost_redis::locks::redis::RedisLockSettings;
 use fencepost_redis::model::server::{AppendFsync, Persistence, RedisSettings};
-use fencepost_stories::{ByTier as _, seeds};
+use fencepost_scale::seeds;
 
 /// Three buyers who never run out of stock, under up to four faults of these kinds.
 fn busy_shop(kinds: &[FaultKind]) -> Scenario {
@@ -33,19 +33,19 @@ fn busy_shop(kinds: &[FaultKind]) -> Scenario {
 #[test]
 fn a_lock_with_a_lease_is_free_again_once_all_is_healed() {
     let kinds = [Pause, Crash, PowerLoss, Partition, Delay, DropConnection];
-    busy_shop(&kinds).sweep_by_tier(150).must_never(StuckLock);
+    busy_shop(&kinds).sweep(seeds(100, 150)).must_never(StuckLock);
 }
 
 #[test]
 fn compare_and_delete_removes_nobody_elses_lock() {
     let kinds = [Pause, Crash, PowerLoss, Partition, Delay, DropConnection, ClockJump];
-    busy_shop(&kinds).sweep_by_tier(150).must_never(ForeignRelease);
+    busy_shop(&kinds).sweep(seeds(100, 150)).must_never(ForeignRelease);
 }
 
 #[test]
 fn tokens_grow_for_as_long_as_redis_forgets_nothing() {
     let kinds = [Pause, Partition, Delay, DropConnection, ClockJump];
-    busy_shop(&kinds).sweep_by_tier(150).must_never(TokenRegression);
+    busy_shop(&kinds).sweep(seeds(100, 150)).must_never(TokenRegression);
     busy_shop(&[Crash, PowerLoss]).sweep(0..150).must_find(TokenRegression);
 }
 
@@ -66,7 +66,7 @@ fn a_lease_that_was_granted_under_a_clock_far_ahead_outlives_its_holder() {
         Fault::new(Start::When(acquired), None, Action::Crash { node: "buyer-1".to_owned() });
     let quiet = || busy_shop(&[]).but(|s| s.random_faults = None);
     quiet().but(|s| s.faults = vec![set_ahead, death.clone()]).sweep(0..20).must_find(StuckLock);
-    quiet().but(|s| s.faults = vec![death]).sweep_by_tier(20).must_never(StuckLock);
+    quiet().but(|s| s.faults = vec![death]).sweep(0..20).sample().must_never(StuckLock);
 }
 
 #[test]

@@ -10,7 +10,6 @@ use fencepost_redis::locks::laravel_schedule::Probe;
 use fencepost_stories::of_corpus;
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn mutual_exclusion_alone_lets_every_node_run_a_short_job() {
     for lock in Recipe::list().iter().filter(|it| it.waits()) {
         let scenario = Scenario::default().with_faults([]).but(|s| {
@@ -37,7 +36,6 @@ fn mutual_exclusion_alone_lets_every_node_run_a_short_job() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_lock_that_outlasts_the_job_lets_one_node_run_it() {
     for (failure, cure) in [
         ("shedlock-clock-behind", "shedlock-lock-at-least-for"),
@@ -51,7 +49,6 @@ fn a_lock_that_outlasts_the_job_lets_one_node_run_it() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_job_that_is_longer_than_its_lock_needs_one_that_is_kept_alive() {
     of_corpus("shedlock-long-job").sweep(0..40).must_find(TwoHolders);
     for kind in [TwoHolders, JobRanTwice, JobMissed] {
@@ -69,14 +66,12 @@ fn with_reads(scenario: Scenario) -> Scenario {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_lock_of_a_day_stops_the_job_when_its_holder_dies() {
     with_reads(of_corpus("laravel-dead-holder")).sweep(0..40).must_find(JobMissed);
     with_reads(of_corpus("laravel-short-expiry")).sweep(0..40).must_never(JobMissed);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_look_that_takes_the_lock_can_keep_every_server_from_running_the_job() {
     of_corpus("laravel-nobody-runs").sweep(0..400).must_find(JobMissed);
     of_corpus("laravel-reads-lock").sweep(0..400).must_never(JobMissed);

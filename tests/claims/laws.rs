@@ -1,4 +1,4 @@
-//! Laws: what holds of every run. `FENCEPOST_SEEDS=0..100000 .ci/long --test claims laws::` tries more seeds.
+//! Laws: what holds of every run. `FENCEPOST_SEEDS=0..100000 cargo test --workspace --test claims laws::` tries more seeds.
 
 use std::time::Duration;
 
@@ -10,7 +10,8 @@ use fencepost_core::shop::Fencing;
 use fencepost_faults::FaultKind;
 use fencepost_redis::locks::redis::RedisLockSettings;
 use fencepost_redis::model::server::{AppendFsync, Persistence, RedisSettings};
-use fencepost_stories::{ByTier as _, of_corpus, seeds, with_stale_holder};
+use fencepost_scale::{every, seeds};
+use fencepost_stories::{of_corpus, with_stale_holder};
 
 const FENCING_MODES: [Fencing; 3] = [Fencing::Off, Fencing::Writes, Fencing::ReadsAndWrites];
 
@@ -95,11 +96,10 @@ fn sound_sale() -> Scenario {
 
 #[test]
 fn tokens_that_never_go_back_and_are_checked_on_reads_and_writes_let_no_fault_oversell() {
-    with_stale_holder(sound_sale()).sweep_by_tier(400).must_never(Oversell);
+    with_stale_holder(sound_sale()).sweep(seeds(100, 400)).must_never(Oversell);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn any_of_the_three_conditions_left_out_lets_some_fault_oversell() {
     sound_sale().but(|s| s.shop.fencing = Fencing::Off).sweep(0..2_000).must_find(Oversell);
     sound_sale().but(|s| s.shop.fencing = Fencing::Writes).sweep(0..2_000).must_find(Oversell);
@@ -126,12 +126,11 @@ fn stock_is_conserved(outcome: &Outcome) -> Result<(), String> {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn stock_is_conserved_wherever_nothing_is_oversold() {
     let unfenced = Recipe::list().iter().cloned().map(|lock| (lock, Fencing::Off));
     let set_nx = || Recipe::SetNx(RedisLockSettings::default());
     let fenced = [(set_nx(), Fencing::Writes), (set_nx(), Fencing::ReadsAndWrites)];
-    for (lock, fencing) in unfenced.chain(fenced) {
+    for (lock, fencing) in every(12, unfenced.chain(fenced)) {
         sale_in_bad_times(lock)
             .but(|s| s.shop.fencing = fencing)
             .sweep(0..100)
@@ -140,33 +139,23 @@ fn stock_is_conserved_wherever_nothing_is_oversold() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_same_seed_gives_the_same_run_and_another_seed_another() {
     for lock in Recipe::list().iter().cloned() {
         let scenario = sale_in_bad_times(lock);
-        // A run has its own thread the second time: nothing of the first may be left there.
-        let again = |seed| std::thread::scope(|s| s.spawn(|| scenario.run(seed)).join());
-        let digests = std::sync::Mutex::new(std::collections::BTreeMap::new());
-        scenario.clone().sweep(0..100).must_hold("a run is its seed's alone", |outcome| {
-            let (seed, digest) = (outcome.run.seed, outcome.run.history.digest());
-            let second = again(seed).map_err(|_| "the second run panicked".to_owned())?;
-            let second = second.map_err(|failure| failure.to_string())?.run.history.digest();
-            if second != digest {
-                return Err(format!("{digest} the first time, {second} the second"));
-            }
-            // Where everybody was dead before anything was drawn, two seeds have one history.
-            if outcome.run.history.delivered() == 0 {
-                return Ok(());
-            }
-            let other =
-                digests.lock().map_err(|error| error.to_string())?.insert(digest.to_string(), seed);
-            other.map_or(Ok(()), |other| Err(format!("seed {other} has the same digest, {digest}")))
-        });
+        let mut digests = std::collections::BTreeSet::new();
+        for seed in seeds(10, 100) {
+            let (run, name) = (|| scenario.run(seed).unwrap().run.history, &scenario.title);
+            // The second run has a new thread, which has nothing left of the first.
+            let (first, second) = (run(), std::thread::scope(|s| s.spawn(run).join()).unwrap());
+            assert_eq!(first.digest(), second.digest(), "{name}, seed {seed}");
+            // If all nodes die before the first message, two seeds have one history.
+            let is_new = digests.insert(first.digest().to_string());
+            assert!(is_new || first.delivered() == 0, "{name}, seed {seed}");
+        }
     }
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn every_kind_of_violation_has_a_fault_that_brings_it_about() {
     let in_bad_times = |recipe| sale_in_bad_times(Recipe::named(recipe).expect("a recipe"));
     for &kind in ViolationKind::BUILT_IN {

@@ -9,7 +9,8 @@ use fencepost::scenario::{Recipe, Scenario};
 use fencepost_core::shop::buyer::LeaseCheck;
 use fencepost_faults::{Action, Fault, Start, Trigger};
 use fencepost_redis::locks::redis::RedisLockSettings;
-use fencepost_stories::{never_as_written, seeds};
+use fencepost_scale::seeds;
+use fencepost_stories::never_as_written;
 
 const TTL: Duration = Duration::from_secs(10);
 const BUYER: &str = "buyer-1";
@@ -39,8 +40,8 @@ fn paused_at(event: &str, length: Duration) -> Scenario {
 #[test]
 fn a_pause_before_the_look_is_seen_and_nothing_is_written() {
     let paused = || paused_at("stock-seen", TTL * 3 / 2);
-    never_as_written(&paused(), seeds(4, 200), Oversell);
-    never_as_written(&paused(), seeds(4, 200), StaleWrite);
+    never_as_written(&paused(), seeds(100, 200), Oversell);
+    never_as_written(&paused(), seeds(100, 200), StaleWrite);
     paused().but(|s| s.shop.buyer.lease_check = LeaseCheck::None).sweep(0..200).must_find(Oversell);
 }
 
@@ -67,7 +68,7 @@ fn a_write_that_is_under_way_for_longer_than_the_lease_was_in_time_when_it_was_s
 #[test]
 fn a_clock_that_runs_slow_believes_for_too_long() {
     let paused = || paused_at("stock-seen", Duration::from_millis(10_500));
-    never_as_written(&paused(), seeds(4, 200), Oversell);
+    never_as_written(&paused(), seeds(100, 200), Oversell);
     let slow = Fault::new(
         Start::At(Duration::ZERO),
         None,

@@ -24,7 +24,6 @@ fn busy() -> Scenario {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_load_fills_redis_at_its_rate_and_harms_nobody() {
     must_never_go_wrong(busy().but(|s| s.duration = Duration::from_secs(15)), 0..20);
     let outcome = busy().run(1).expect("runs");

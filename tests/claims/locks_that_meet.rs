@@ -8,6 +8,7 @@ use fencepost::scenario::{Backend, Recipe, Scenario};
 use fencepost_core::shop::SecondLock;
 use fencepost_faults::{Action, Fault, Groups, REQUESTER, Start, Trigger};
 use fencepost_redis::locks::lock_registry::{LocalUnlock, LockRegistrySettings};
+use fencepost_scale::first;
 
 /// Two buyers who need two locks for each order.
 fn two_locks(recipe: &str, order: SecondLock) -> Scenario {
@@ -24,9 +25,8 @@ fn two_locks(recipe: &str, order: SecondLock) -> Scenario {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn one_order_for_all_clients_prevents_every_deadlock() {
-    for recipe in ["set-nx", "redisson", "curator", "zookeeper", "jvm"] {
+    for recipe in first(2, ["set-nx", "redisson", "curator", "zookeeper", "jvm"]) {
         let (seeds, same) = (0..20, two_locks(recipe, SecondLock::SameOrder));
         same.clone().sweep(seeds.clone()).must_never(Deadlock);
         same.sweep(seeds).must_never(TwoHolders);

@@ -1,10 +1,9 @@
-//! What fencepost claims, told as tests: a module for each subject. `cargo test --test claims laws::` runs one of them.
+//! What fencepost claims, told as tests: a module for each subject. `cargo test --workspace --test claims laws::` runs one of them.
 
 mod advice;
 mod anytime;
 mod causes;
 mod consul;
-mod corpus;
 mod cures;
 mod early_end;
 mod empty_disks;
@@ -26,7 +25,6 @@ mod healed;
 mod jobs;
 mod late_write;
 mod laws;
-mod layout;
 mod lease_check;
 mod lessons;
 mod libraries;

@@ -1,13 +1,15 @@
 //! `GET_LOCK`: what belongs to a connection ends with it. `fencepost-databases` compares the model with the real servers.
 
+use std::ops::ControlFlow;
 use std::time::Duration;
 
-use fencepost::check::{Check, CheckReport, Question};
+use fencepost::check::{Check, Question};
 use fencepost::claim::Claims as _;
 use fencepost::judge::Level;
 use fencepost::judge::ViolationKind::{Oversell, StuckLock, TokenRegression, TwoHolders};
 use fencepost::scenario::{FaultKind, Scenario};
 use fencepost_core::note::Note;
+use fencepost_scale::first;
 use fencepost_stories::of_corpus;
 
 fn file(backend: &str, lock: &str, shop: &str) -> String {
@@ -39,7 +41,6 @@ fn by_default_keepalives_free_the_lock_of_a_silent_holder_before_wait_timeout() 
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_pool_gives_two_holders_or_keeps_the_lock() {
     let scenario = sale("pool = true", "", "");
     scenario.clone().sweep(0..40).must_find(TwoHolders);
@@ -47,7 +48,6 @@ fn a_pool_gives_two_holders_or_keeps_the_lock() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_locks_connection_protects_the_stock_unless_the_driver_reconnects() {
     let on = |lock| sale("wait_timeout = '3s'", lock, "").under(&[], 6).sweep(0..300);
     on("stock_in = 'database'").must_never(Oversell);
@@ -55,7 +55,6 @@ fn the_locks_connection_protects_the_stock_unless_the_driver_reconnects() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_counter_fences_one_server_and_goes_back_on_a_replica_that_is_behind() {
     let on = |backend| sale(backend, "counts_tokens = true", "fencing = 'reads-and-writes'");
     on("wait_timeout = '3s'").under(&[], 6).sweep(0..300).must_never(Oversell);
@@ -81,17 +80,31 @@ fn tables_on_galera_are_refused_and_idle_keys_are_reported() {
     }
 }
 
-fn checked(settings: &str) -> CheckReport {
+/// Returns a check that leaves out the usual margins and cases, apart from the named one.
+fn check_of(settings: &str, case: &str) -> Check {
     let settings: Vec<String> = settings.split_whitespace().map(str::to_owned).collect();
     let check = Check::new(Question::about("GET_LOCK", None, &settings).expect("a question"));
-    check.rates(false).seeds(0..0).run().expect("runs")
+    let others = [
+        "pause",
+        "cut",
+        "clock",
+        "late-write",
+        "holder-killed",
+        "holder-host-lost",
+        "connection-reset",
+        "server-killed",
+        "server-power-loss",
+        "long-outage",
+    ];
+    let never =
+        Vec::from_iter(others.iter().filter(|it| **it != case).map(|it| format!("{it}=never")));
+    check.rates(false).seeds(0..0).assume(never.join(",").parse().expect("limits"))
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn check_finds_each_failure_with_its_cure() {
     use Level::{GetsStuck, LosesData};
-    for (settings, name, level, cure) in [
+    let cases = [
         ("backend.wait_timeout=30s", "no-fault", LosesData, "wait_timeout of"),
         ("work=2s", "holder-host-lost", GetsStuck, "wait_timeout of"),
         ("work=2s", "server-killed", LosesData, "data on the connection"),
@@ -101,8 +114,9 @@ fn check_finds_each_failure_with_its_cure() {
         ("backend.replicas=1 work=20s", "planned-failover", LosesData, "no lock"),
         ("backend.galera_nodes=3 work=2s", "no-fault", LosesData, "all clients on one node"),
         ("backend.galera_nodes=3 backend.balance=first", "master-cut-off", LosesData, "no lock"),
-    ] {
-        let report = checked(settings);
+    ];
+    for (settings, name, level, cure) in first(1, cases) {
+        let report = check_of(settings, name).run().expect("runs");
         let worst = |cases: &[fencepost::check::Case]| {
             cases.iter().filter(|it| it.name == name).map(|it| it.level).max()
         };
@@ -113,22 +127,21 @@ fn check_finds_each_failure_with_its_cure() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_margin_of_a_pause_is_wait_timeout_without_the_work() {
-    let pause = |settings| {
-        let margins = checked(settings).margins;
-        margins.into_iter().find(|it| it.fault == "pause").expect("a margin")
+    let two_holders_ms = |settings, fault| {
+        let report = check_of(settings, fault).troubles(&mut |_| ControlFlow::Continue(()));
+        report.expect("runs").margins.into_iter().find(|it| it.fault == fault)?.two_holders_ms
     };
-    for (settings, expected) in [
+    let cases = [
         ("backend.wait_timeout=30s work=10s", 20_000),
         ("work=10s", 28_790_000),
         ("backend.wait_timeout=24h work=10s", 86_390_000),
-    ] {
-        let found = pause(settings).two_holders_ms.expect("a size");
+    ];
+    for (settings, expected) in first(1, cases) {
+        let found = two_holders_ms(settings, "pause").expect("a size");
         assert!(found.abs_diff(expected) <= expected / 100, "{settings}: {found}");
     }
     // A grant that is held up for longer arrives when its connection is closed.
-    let margins = checked("backend.wait_timeout=30s work=10s").margins;
-    let cut = margins.iter().find(|it| it.fault == "cut").and_then(|it| it.two_holders_ms);
+    let cut = two_holders_ms("backend.wait_timeout=30s work=10s", "cut");
     assert!(cut.is_some_and(|size| size <= 30_000), "{cut:?}");
 }

@@ -5,7 +5,8 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use fencepost::judge::ViolationKind::StuckLock;
 use fencepost::models::locks::redis::RedisLockSettings;
 use fencepost::prelude::*;
-use fencepost_stories::{ByTier as _, systems, with_moments_by_tier};
+use fencepost_scale::seeds;
+use fencepost_stories::systems;
 
 const SECOND: Duration = Duration::from_secs(1);
 
@@ -19,13 +20,13 @@ fn dead<const N: usize>(servers: [&str; N]) -> [Fault; N] {
 
 /// Without this, a run under written faults lasts for the whole deadline.
 fn brief(sale: Scenario) -> Scenario {
-    with_moments_by_tier(sale).but(|s| s.duration = 12 * SECOND)
+    sale.but(|s| s.duration = 12 * SECOND)
 }
 
 #[test]
 fn each_system_recovers_from_its_random_faults() {
     for sale in systems() {
-        sale.sweep_by_tier(300).must_never(StuckLock);
+        sale.sweep(seeds(100, 300)).must_never(StuckLock);
     }
 }
 
@@ -55,7 +56,7 @@ fn a_correct_lock_works_beside_faults_that_never_end() {
         Scenario::redis().with_faults([Fault::partition([Who::Holder])]),
         Scenario::redis().with_faults([Fault::pause(Who::Holder)]),
     ] {
-        brief(sale).sweep_by_tier(20).must_never(StuckLock);
+        brief(sale).sweep(seeds(5, 20)).sample().must_never(StuckLock);
     }
 }
 
@@ -68,7 +69,7 @@ fn a_lock_without_an_expiry_sticks_beside_them() {
         let saved = Scenario::from_toml("found", &found.scenario.to_toml()).unwrap();
         let detail =
             saved.run(saved.seed).unwrap().verdict.first(StuckLock).unwrap().detail.clone();
-        assert!(!detail.contains("no fault was in force"), "{detail}");
+        insta::assert_snapshot!(detail);
     }
 }
 

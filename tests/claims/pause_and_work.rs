@@ -6,6 +6,7 @@ use fencepost::judge::ViolationKind::{Oversell, TwoHolders};
 use fencepost::models::shop::buyer::LeaseCheck;
 use fencepost::prelude::*;
 use fencepost_core::random::Random;
+use fencepost_scale::every;
 use fencepost_stories::{finds, systems};
 
 const SECOND: Duration = Duration::from_secs(1);
@@ -136,10 +137,9 @@ fn a_check_of_the_user_sees_the_sum_too() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_written_pause_and_the_search_agree() {
     let mut answers = Vec::new();
-    for (seed, sale) in (0..16).zip(systems().into_iter().cycle()) {
+    for (seed, sale) in every(5, (0..16).zip(systems().into_iter().cycle())) {
         let mut random = Random::new(seed, 0);
         let mut draw = |least: u64, most: Duration| {
             Duration::from_millis(random.range(least..=most.as_millis() as u64))

@@ -9,7 +9,8 @@ use fencepost::scenario::{Recipe, Scenario};
 use fencepost_core::shop::Fencing;
 use fencepost_faults::{Action, Fault, Start, Trigger};
 use fencepost_redis::locks::redis::RedisLockSettings;
-use fencepost_stories::{ByTier as _, must_never_go_wrong, seeds};
+use fencepost_scale::seeds;
+use fencepost_stories::must_never_go_wrong;
 
 const TTL: Duration = Duration::from_secs(10);
 
@@ -39,12 +40,12 @@ fn flash_sale_with_a_pause_of(length: Duration) -> Scenario {
 
 #[test]
 fn nobody_is_harmed_while_nothing_goes_wrong() {
-    must_never_go_wrong(flash_sale(), seeds(2, 300));
+    must_never_go_wrong(flash_sale(), seeds(100, 300));
 }
 
 #[test]
 fn a_pause_shorter_than_the_lease_is_harmless() {
-    must_never_go_wrong(flash_sale_with_a_pause_of(TTL / 2), seeds(2, 300));
+    must_never_go_wrong(flash_sale_with_a_pause_of(TTL / 2), seeds(100, 300));
 }
 
 #[test]
@@ -61,8 +62,8 @@ fn tokens_checked_on_reads_and_writes_make_the_same_seeds_harmless() {
     let scenario = || {
         flash_sale_with_a_pause_of(TTL * 3 / 2).but(|s| s.shop.fencing = Fencing::ReadsAndWrites)
     };
-    scenario().sweep_by_tier(300).must_never(Oversell);
-    scenario().sweep_by_tier(300).must_never(StaleWrite);
+    scenario().sweep(seeds(100, 300)).must_never(Oversell);
+    scenario().sweep(seeds(100, 300)).must_never(StaleWrite);
 }
 
 #[test]

@@ -10,7 +10,6 @@ use fencepost::world::history::Event;
 use fencepost_faults::{Action, Fault, Start, Trigger};
 use fencepost_redis::locks::redis::RedisLockSettings;
 use fencepost_redis::model::server::{AppendFsync, Persistence, RedisSettings};
-use fencepost_stories::ByTier as _;
 
 const NONE: Persistence = Persistence::None;
 const NO: Persistence = Persistence::Aof(AppendFsync::No);
@@ -65,7 +64,7 @@ fn a_crash_takes_the_lock_from_a_redis_that_keeps_nothing() {
 #[test]
 fn a_crash_takes_nothing_that_was_acknowledged_under_any_policy() {
     for policy in [NO, EVERY_SECOND, ALWAYS] {
-        away(policy, INSTANT, crash()).sweep_by_tier(100).must_never(TwoHolders);
+        away(policy, INSTANT, crash()).sweep(0..100).must_never(TwoHolders);
     }
 }
 
@@ -75,8 +74,8 @@ fn a_power_loss_takes_what_was_not_synced() {
         away(policy, INSTANT, power_loss()).sweep(0..100).must_find(TwoHolders);
     }
     away(NO, SECOND * 3, power_loss()).sweep(0..100).must_find(TwoHolders);
-    away(EVERY_SECOND, SECOND * 3, power_loss()).sweep_by_tier(100).must_never(TwoHolders);
-    away(ALWAYS, INSTANT, power_loss()).sweep_by_tier(100).must_never(TwoHolders);
+    away(EVERY_SECOND, SECOND * 3, power_loss()).sweep(0..100).must_never(TwoHolders);
+    away(ALWAYS, INSTANT, power_loss()).sweep(0..100).must_never(TwoHolders);
 }
 
 #[test]
@@ -107,7 +106,7 @@ fn while_an_fsync_hangs_a_crash_takes_what_was_acknowledged() {
     });
     let hangs = after_the_grant(INSTANT, SECOND * 2, slow_disk(SECOND * 8));
     scenario.clone().but(|s| s.faults.push(hangs)).sweep(0..100).must_find(TwoHolders);
-    scenario.sweep_by_tier(100).must_never(TwoHolders);
+    scenario.sweep(0..100).must_never(TwoHolders);
 }
 
 /// The time to live runs while the grant waits for the disk, and the next grant does not wait.
@@ -127,7 +126,7 @@ fn with_always_a_disk_that_hangs_for_a_moment_hands_one_lock_to_two_holders() {
         })
     };
     scenario(SECOND * 3).sweep(0..100).must_find(TwoHolders);
-    scenario(Duration::from_millis(100)).sweep_by_tier(100).must_never(TwoHolders);
+    scenario(Duration::from_millis(100)).sweep(0..100).must_never(TwoHolders);
 }
 
 /// What has come in while it was stopped is handled late, by the clock as it is then.

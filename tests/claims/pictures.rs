@@ -43,7 +43,6 @@ fn the_known_stories_have_their_steps() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn each_picture_of_the_corpus_is_short_and_agrees_with_the_judge() {
     let mut longer = String::new();
     for (name, scenario) in corpus() {
@@ -187,6 +186,5 @@ lock = { recipe = "set-nx", ttl = "4s" }
 shop = { stock = 1000, buyers = 3, hold = "1s..2s" }
 random_faults = { kinds = ["pause", "crash", "partition", "failover"], max = 6, focused = true }"#;
     let story = sentences(&Scenario::from_toml("two masters", file).unwrap()).join("\n");
-    assert!(story.contains("buyer-3 gets the lock from the master redis-3"), "{story}");
-    assert!(!story.contains("The lease of buyer-3 runs out"), "{story}");
+    insta::assert_snapshot!(story);
 }

@@ -31,7 +31,6 @@ fn without_a_lock_readers_see_half_an_order() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn readers_share_the_lock_and_never_see_half_an_order() {
     for lock in READ_WRITE {
         for kind in [TwoHolders, TornRead] {
@@ -46,7 +45,6 @@ fn readers_share_the_lock_and_never_see_half_an_order() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_mutex_protects_readers_too_and_lets_one_in_at_a_time() {
     busy("redisson").sweep(0..20).must_never(TornRead);
     let outcome = busy("redisson").run(1).expect("runs");

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 use fencepost::prelude::*;
-use fencepost_stories::seeds;
+use fencepost_scale::seeds;
 use fencepost_timeline::explain::Explanation;
 use fencepost_timeline::story::Story;
 use rayon::prelude::*;
@@ -87,7 +87,6 @@ fn redis_py_sends_what_run_prints() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn redisson_sends_what_run_prints() {
     for backend in ["redis", "redis-sentinel"] {
         let printed = check(backend, r#"recipe = "redisson", watchdog_timeout = "4s""#);

@@ -9,7 +9,7 @@ use fencepost_core::locks::jvm::JvmLockSettings;
 use fencepost_core::shop::Fencing;
 use fencepost_faults::{Action, Fault, Start, Trigger};
 use fencepost_redis::locks::redis::RedisLockSettings;
-use fencepost_stories::{ByTier as _, never_as_written, of_corpus, seeds};
+use fencepost_stories::{never_as_written, of_corpus};
 
 const TTL: Duration = Duration::from_secs(10);
 
@@ -92,8 +92,8 @@ fn late_release(recipe: fn(RedisLockSettings) -> Recipe) -> Scenario {
 #[test]
 fn a_late_plain_del_lets_a_third_one_in_and_a_compare_and_delete_does_not() {
     late_release(Recipe::SetNxPlainDel).sweep(0..80).must_find(Oversell);
-    late_release(Recipe::SetNx).sweep_by_tier(80).must_never(Oversell);
-    late_release(Recipe::SetNx).sweep_by_tier(80).must_never(StaleWrite);
+    late_release(Recipe::SetNx).sweep(0..80).sample().must_never(Oversell);
+    late_release(Recipe::SetNx).sweep(0..80).sample().must_never(StaleWrite);
 }
 
 #[test]
@@ -108,7 +108,7 @@ fn only_a_renewal_that_looks_tells_a_holder_in_time_that_it_has_lost_the_lock() 
         of_corpus(blind).sweep(0..40).must_find(Oversell);
     }
     for cure in ["renewal-compares", "renewal-sets-again-cure", "renewal-retakes-cure"] {
-        never_as_written(&of_corpus(cure), seeds(2, 40), Oversell);
+        never_as_written(&of_corpus(cure), 0..40, Oversell);
         // If the pause comes later in the work, the write leaves before the renewal has its reply.
         of_corpus(cure).sweep(0..40).must_find(Oversell);
     }

@@ -10,8 +10,9 @@ use fencepost::world::SimTime;
 use fencepost_core::note::Note;
 use fencepost_faults::{FaultKind, Start};
 use fencepost_redis::model::{Feature, Release};
+use fencepost_scale::seeds;
 use fencepost_scenario::scenario::Version;
-use fencepost_stories::{ByTier as _, of_corpus};
+use fencepost_stories::of_corpus;
 
 fn text(backend: &str, lock: &str) -> String {
     format!(
@@ -87,14 +88,14 @@ fn under(name: &str, kinds: &[FaultKind]) -> Scenario {
 fn no_power_loss_takes_back_a_token_that_waitaof_has_confirmed() {
     let kinds = [FaultKind::PowerLoss, FaultKind::Crash, FaultKind::SlowDisk];
     under("ifeq-power-loss", &kinds).sweep(0..200).must_find(TokenRegression);
-    under("ifeq-power-loss-waitaof", &kinds).sweep_by_tier(200).must_never(TokenRegression);
+    under("ifeq-power-loss-waitaof", &kinds).sweep(seeds(100, 200)).must_never(TokenRegression);
 }
 
 #[test]
 fn no_pause_between_the_commands_disorders_tokens_or_releases_anothers_lock() {
     let scenario = under("ifeq-paused-holder-fenced", &[FaultKind::Pause, FaultKind::HoldMessage]);
     for kind in [TokenRegression, ForeignRelease, Oversell] {
-        scenario.clone().sweep_by_tier(100).must_never(kind);
+        scenario.clone().sweep(0..100).must_never(kind);
     }
 }
 
@@ -134,7 +135,6 @@ fn both_take_writes(version: &str) -> usize {
 
 /// The ranges are the 95 % intervals of the real rates in `models/redis/FIDELITY.md`.
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn both_sides_of_a_cut_take_writes_as_often_as_on_real_servers() {
     for (version, real) in [("redis-7.0", 0..=9), ("valkey-8", 5..=23), ("valkey-9", 37..=63)] {
         let model = both_take_writes(version);

@@ -46,7 +46,6 @@ fn loss(outcome: &Outcome) -> Option<Loss> {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn no_token_saves_the_stock_from_two_masters_but_the_store_does() {
     let split =
         Fault::partition([Who::Master, Who::Node("buyer-1")]).lasting(Duration::from_secs(20));
@@ -59,7 +58,6 @@ fn no_token_saves_the_stock_from_two_masters_but_the_store_does() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_master_that_dies_before_it_replicates_a_deduction_takes_one_line() {
     let dies = Fault::power_loss(Who::Master).at(When::UnreplicatedDeduction);
     let cluster = Scenario::sentinel().but(|s| {
@@ -135,7 +133,6 @@ fn an_early_power_loss_keeps_the_first_stock_and_can_bring_sold_items_back() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn eviction_takes_the_stock_like_any_other_key() {
     let books = |policy: &str| {
         let changes = [("allkeys-lru", policy), ("stock = 2", "stock = 20\nbrowse = \"4s\"")];

@@ -1,5 +1,5 @@
 //! Laws of Redisson's locks. A few seeds each;
-//! `FENCEPOST_SEEDS=0..20000 .ci/long --test claims redisson::` is the long suite.
+//! `FENCEPOST_SEEDS=0..20000 cargo test --workspace --test claims redisson::` is the long suite.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -16,6 +16,7 @@ use fencepost_redis::locks::redisson::RedissonSettings;
 use fencepost_redis::locks::redisson::fair::FairLockSettings;
 use fencepost_redis::locks::redisson::spin::SpinLockSettings;
 use fencepost_redis::model::server::{AppendFsync, Persistence, RedisSettings};
+use fencepost_scale::{first, seeds};
 use fencepost_stories::sale;
 
 const LOCK: Name = Name::from_static("lock:stock");
@@ -76,14 +77,13 @@ fn is_right(outcome: &Outcome) -> Result<(), String> {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn without_a_fault_all_is_sold_once_and_what_is_entered_is_left() {
     for lock in recipes() {
         for backend in backends() {
             for reenters in [false, true] {
                 let scenario = sale(lock.clone(), backend.clone());
                 let scenario = scenario.but(|s| s.shop.buyer.reenters = reenters);
-                scenario.sweep(0..20).must_hold("a quiet sale is right", is_right);
+                scenario.sweep(seeds(1, 20)).sample().must_hold("a quiet sale is right", is_right);
             }
         }
     }
@@ -134,9 +134,8 @@ fn expires_for_nobody(outcome: &Outcome) -> Result<(), String> {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_lock_that_a_watchdog_holds_never_expires_while_its_process_runs_and_its_redis_answers() {
-    for lock in recipes() {
+    for lock in first(1, recipes()) {
         let scenario = long_work(lock);
         scenario.clone().sweep(0..40).must_hold("it expires for nobody", expires_for_nobody);
         scenario.clone().sweep(0..40).must_never(TwoHolders);
@@ -168,10 +167,9 @@ fn in_bad_times(lock: Recipe, backend: Backend) -> Scenario {
 /// A release that arrives late can remove what the same thread has got since: both have its name. No
 /// release removes the lock of another client.
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn whatever_goes_wrong_nobody_removes_what_is_somebody_elses() {
-    for lock in recipes() {
-        for backend in backends() {
+    for lock in first(1, recipes()) {
+        for backend in first(1, backends()) {
             let sweep = in_bad_times(lock.clone(), backend).sweep(0..60);
             sweep.must_hold("each client removes only its own locks", |outcome| {
                 let of_two = outcome.verdict.violations.iter().find(|violation| {
@@ -184,7 +182,6 @@ fn whatever_goes_wrong_nobody_removes_what_is_somebody_elses() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_token_that_is_never_forgotten_and_checked_on_reads_and_writes_lets_no_fault_oversell() {
     let persistence = Persistence::Aof(AppendFsync::Always);
     let backend = Backend::Redis(RedisSettings { persistence, ..RedisSettings::default() });
@@ -193,13 +190,12 @@ fn a_token_that_is_never_forgotten_and_checked_on_reads_and_writes_lets_no_fault
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_same_seed_gives_the_same_run() {
     for lock in recipes() {
         for backend in backends() {
             let scenario = in_bad_times(lock.clone(), backend);
             let digest = |seed| scenario.record(seed).expect("runs").history.digest().to_string();
-            for seed in 0..4 {
+            for seed in seeds(1, 4) {
                 assert_eq!(digest(seed), digest(seed), "{}, seed {seed}", scenario.title);
             }
             assert_ne!(digest(0), digest(1));
@@ -213,7 +209,6 @@ fn overtaken(outcome: &Outcome) -> u64 {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn only_the_fair_lock_keeps_the_order_in_which_clients_came() {
     let crowded = |lock| {
         sale(lock, Backend::Redis(RedisSettings::default())).but(|s| {

@@ -1,5 +1,5 @@
 //! RedLock: what it keeps its promise under, and what it does not.
-//! `FENCEPOST_SEEDS=0..100000 .ci/long --test claims redlock::` is the long suite.
+//! `FENCEPOST_SEEDS=0..100000 cargo test --workspace --test claims redlock::` is the long suite.
 
 use std::time::Duration;
 
@@ -11,7 +11,7 @@ use fencepost_core::shop::buyer::LeaseCheck;
 use fencepost_faults::FaultKind;
 use fencepost_redis::locks::redlock::{AskNodes, RedlockSettings, Tokens, WaitFor};
 use fencepost_redis::model::server::{AppendFsync, Persistence, RedisSettings};
-use fencepost_stories::{ByTier as _, seeds, seeds_from};
+use fencepost_scale::{first, seeds};
 
 /// What RedLock is made for: processes and hosts that fail, and networks. Clocks are good, and nobody
 /// stops.
@@ -62,8 +62,8 @@ fn redlock(scenario: &mut Scenario) -> &mut RedlockSettings {
 
 #[test]
 fn good_clocks_and_synced_votes_never_have_two_holders() {
-    for servers in [3, 5, 7] {
-        with_faults(synced(servers), &PROMISED).sweep_once_or(200).must_never(TwoHolders);
+    for servers in first(1, [3, 5, 7]) {
+        with_faults(synced(servers), &PROMISED).sweep(seeds(100, 200)).must_never(TwoHolders);
     }
 }
 
@@ -74,15 +74,15 @@ fn nor_do_they_however_the_nodes_are_asked_and_with_leases_that_are_extended() {
         |lock| lock.wait = WaitFor::Majority,
         |lock| lock.extend = true,
     ];
-    for way in ways {
+    for way in first(1, ways) {
         let sale = synced(5).but(|s| way(redlock(s)));
-        with_faults(sale, &PROMISED).sweep_once_or(100).must_never(TwoHolders);
+        with_faults(sale, &PROMISED).sweep(0..100).must_never(TwoHolders);
     }
 }
 
 #[test]
 fn while_nothing_goes_wrong_nothing_is_wrong() {
-    synced(5).sweep_by_tier(100).must_hold("a sale without a fault is right", |outcome| {
+    synced(5).sweep(0..100).must_hold("a sale without a fault is right", |outcome| {
         match outcome.verdict.violations.first() {
             Some(violation) => Err(violation.detail.clone()),
             None if outcome.verdict.books.sold < 10 => {
@@ -96,32 +96,27 @@ fn while_nothing_goes_wrong_nothing_is_wrong() {
 #[test]
 fn a_clock_that_jumps_makes_two_majorities() {
     let kinds = [FaultKind::ClockJump, FaultKind::Partition];
-    with_faults(synced(5), &kinds).sweep(seeds_from(50, 2_000)).must_find(TwoHolders);
-    with_faults(synced(5), &[FaultKind::ClockJump])
-        .sweep(seeds_from(9, 2_000))
-        .must_find(TwoHolders);
+    with_faults(synced(5), &kinds).sweep(0..2_000).must_find(TwoHolders);
+    with_faults(synced(5), &[FaultKind::ClockJump]).sweep(0..2_000).must_find(TwoHolders);
 }
 
 #[test]
 fn votes_that_a_restart_forgets_are_given_twice_and_a_delayed_restart_forgets_none() {
     let kinds = [FaultKind::Crash, FaultKind::PowerLoss, FaultKind::Partition];
     let forgets = || with_faults(sale(3, Persistence::None), &kinds);
-    forgets().sweep(seeds_from(18, 2_000)).must_find(TwoHolders);
+    forgets().sweep(0..2_000).must_find(TwoHolders);
     let delayed = |s: &mut Scenario| match &mut s.backend {
         Some(Backend::RedisIndependent(masters)) => masters.restart_delay = Duration::from_secs(6),
         other => panic!("{other:?}"),
     };
-    forgets().but(delayed).sweep_by_tier(300).must_never(TwoHolders);
+    forgets().but(delayed).sweep(seeds(100, 300)).must_never(TwoHolders);
 }
 
 #[test]
 fn a_pause_finds_the_holder_who_does_not_look() {
     let pauses = || with_faults(synced(5), &[FaultKind::Pause]);
-    pauses()
-        .but(|s| s.shop.buyer.lease_check = LeaseCheck::None)
-        .sweep(seeds_from(13, 300))
-        .must_find(Oversell);
-    pauses().sweep(seeds_from(20, 300)).must_find(TwoHolders);
+    pauses().but(|s| s.shop.buyer.lease_check = LeaseCheck::None).sweep(0..300).must_find(Oversell);
+    pauses().sweep(0..300).must_find(TwoHolders);
 }
 
 #[test]
@@ -130,8 +125,8 @@ fn a_random_value_as_a_token_goes_back_without_any_fault() {
         redlock(s).token = Tokens::ValueAsToken;
         s.shop.fencing = Fencing::ReadsAndWrites;
     };
-    synced(5).but(values).sweep(seeds(1, 20)).must_find(TokenRegression);
-    synced(5).sweep_once_or(20).must_hold("no token goes back", |outcome| {
+    synced(5).but(values).sweep(0..20).must_find(TokenRegression);
+    synced(5).sweep(0..20).sample().must_hold("no token goes back", |outcome| {
         outcome.verdict.first(TokenRegression).map_or(Ok(()), |it| Err(it.detail.clone()))
     });
 }
@@ -144,7 +139,7 @@ fn a_store_without_power_makes_a_holder_wait_for_longer_than_its_lease() {
             s.shop.buyer.lease_check = lease_check;
         })
     };
-    let found = sale(LeaseCheck::None).sweep(seeds_from(15, 200)).must_find(TwoHolders);
+    let found = sale(LeaseCheck::None).sweep(0..200).must_find(TwoHolders);
     // The store's faults are enough, and the lock's servers need none.
     for (lease_check, overlaps) in [(LeaseCheck::None, true), (LeaseCheck::Throughout, false)] {
         let of_store = sale(lease_check).but(|s| {
@@ -154,9 +149,7 @@ fn a_store_without_power_makes_a_holder_wait_for_longer_than_its_lease() {
         let verdict = of_store.run(found.seed()).expect("it runs").verdict;
         assert_eq!(verdict.first(TwoHolders).is_some(), overlaps);
     }
-    if cfg!(long_tests) {
-        let left = found.shrunk_to(1).scenario.faults[0].to_string();
-        assert!(left.starts_with("power-loss store"), "{left}");
-    }
-    sale(LeaseCheck::Throughout).sweep_by_tier(200).must_never(TwoHolders);
+    let left = found.shrunk_to(1).scenario.faults[0].to_string();
+    assert!(left.starts_with("power-loss store"), "{left}");
+    sale(LeaseCheck::Throughout).sweep(seeds(100, 200)).must_never(TwoHolders);
 }

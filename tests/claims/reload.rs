@@ -133,7 +133,6 @@ fn the_reload_of_the_corpus_needs_no_fault() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_first_test_of_a_script_finds_both_failures_and_passes_with_the_fix() {
     let script = Scenario::redis().but(|s| s.lock = Recipe::ConditionalUpdate);
     let script = script.with_stock_in(StockPlace::Redis);
@@ -176,13 +175,11 @@ fn the_fix_sells_each_item_once_on_one_redis() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_fix_sells_each_item_once_on_sentinel() {
     sells_each_item_once("fixed-sale-sentinel");
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_fix_sells_each_item_once_on_a_cluster() {
     sells_each_item_once("fixed-sale-cluster");
 }

@@ -1,6 +1,6 @@
 //! A Redis with replicas, under Sentinels and in a cluster: what holds whatever goes wrong, and what a
 //! hunt finds soon.
-//! `FENCEPOST_SEEDS=0..20000 .ci/long --test claims replicas::` is the long suite.
+//! `FENCEPOST_SEEDS=0..20000 cargo test --workspace --test claims replicas::` is the long suite.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -14,7 +14,8 @@ use fencepost_core::note::{Name, Note};
 use fencepost_faults::FaultKind::{self, ClockDrift, ClockJump, Failover, SlowDisk};
 use fencepost_redis::locks::redis::RedisLockSettings;
 use fencepost_redis::model::cluster::ClusterSettings;
-use fencepost_stories::{ByTier as _, sale, seeds_from};
+use fencepost_scale::{every, first, seeds};
+use fencepost_stories::sale;
 
 /// A master with two replicas and three Sentinels that react sooner than by default.
 fn sentinels() -> Backend {
@@ -65,12 +66,14 @@ fn while_nothing_goes_wrong_every_lock_sells_what_there_is_and_no_more() {
             Some(violation) => Err(violation.detail.clone()),
         }
     };
-    for lock in
-        Recipe::list().iter().filter(|lock| lock.key().is_some() && lock.fits(Some(&cluster())))
-    {
+    for lock in every(
+        4,
+        Recipe::list().iter().filter(|lock| lock.key().is_some() && lock.fits(Some(&cluster()))),
+    ) {
         for backend in [sentinels(), cluster()] {
             sale(lock.clone(), backend)
-                .sweep_once_or(40)
+                .sweep(seeds(5, 40))
+                .sample()
                 .must_hold("a quiet sale is right", is_right);
         }
     }
@@ -78,9 +81,9 @@ fn while_nothing_goes_wrong_every_lock_sells_what_there_is_and_no_more() {
 
 #[test]
 fn a_hunt_finds_two_holders_and_tokens_that_go_back() {
-    for (kind, seeds) in [(TwoHolders, [31, 22]), (TokenRegression, [31, 5])] {
-        for (backend, seed) in [sentinels(), cluster()].into_iter().zip(seeds) {
-            in_bad_times(backend, |_| true).sweep(seeds_from(seed, 2_000)).must_find(kind);
+    for kind in [TwoHolders, TokenRegression] {
+        for backend in [sentinels(), cluster()] {
+            in_bad_times(backend, |_| true).sweep(0..2_000).must_find(kind);
         }
     }
 }
@@ -189,7 +192,7 @@ fn replicas_follow(history: &History) -> Result<(), String> {
 fn a_replica_in_step_has_what_its_master_had_and_never_goes_back() {
     for backend in [sentinels(), cluster()] {
         let follows = |outcome: &Outcome| replicas_follow(&outcome.run.history);
-        in_bad_times(backend, has_work).sweep_by_tier(100).must_hold("a replica follows", follows);
+        in_bad_times(backend, has_work).sweep(0..100).must_hold("a replica follows", follows);
     }
 }
 
@@ -223,7 +226,7 @@ fn one_leader_an_epoch(outcome: &Outcome) -> Result<(), String> {
 fn no_two_sentinels_lead_in_one_epoch() {
     // Whoever is told to fail over by command asks for nobody's vote.
     in_bad_times(sentinels(), |kind| *kind != Failover)
-        .sweep_by_tier(150)
+        .sweep(seeds(100, 150))
         .must_hold("an epoch has one leader", one_leader_an_epoch);
 }
 
@@ -248,7 +251,7 @@ fn one_winner_an_epoch_and_shard(outcome: &Outcome) -> Result<(), String> {
 #[test]
 fn no_two_nodes_of_a_shard_are_elected_in_one_epoch() {
     in_bad_times(cluster(), has_work)
-        .sweep_by_tier(100)
+        .sweep(0..100)
         .must_hold("a shard's epoch has one winner", one_winner_an_epoch_and_shard);
 }
 
@@ -256,10 +259,11 @@ fn no_two_nodes_of_a_shard_are_elected_in_one_epoch() {
 fn once_all_is_healed_somebody_grants_the_lock_again() {
     // A clock that was set far ahead lets leases live for as long.
     let kinds = |kind: &FaultKind| !matches!(kind, ClockJump | ClockDrift | SlowDisk);
-    for backend in [sentinels(), cluster()] {
+    for backend in first(1, [sentinels(), cluster()]) {
         in_bad_times(backend, kinds)
             .but(|s| s.duration = Duration::from_secs(240))
-            .sweep_once_or(40)
+            .sweep(0..40)
+            .sample()
             .must_never(StuckLock);
     }
 }
@@ -268,11 +272,9 @@ fn once_all_is_healed_somebody_grants_the_lock_again() {
 fn the_same_seed_gives_the_same_run() {
     for backend in [sentinels(), cluster()] {
         let scenario = in_bad_times(backend, has_work);
-        scenario.clone().sweep_by_tier(100).must_hold("a run is its seed's alone", |outcome| {
-            let first = outcome.run.history.digest();
-            let again = scenario.run(outcome.run.seed).map_err(|failure| failure.to_string())?;
-            let second = again.run.history.digest();
-            if first == second { Ok(()) } else { Err(format!("{first} and {second}")) }
-        });
+        let digest = |seed| scenario.run(seed).expect("runs").run.history.digest();
+        for seed in seeds(10, 100) {
+            assert_eq!(digest(seed), digest(seed), "{}, seed {seed}", scenario.title);
+        }
     }
 }

@@ -8,7 +8,7 @@ use fencepost::judge::ViolationKind::{Oversell, StaleWrite, TwoHolders};
 use fencepost::scenario::{Recipe, Scenario};
 use fencepost_core::shop::Fencing;
 use fencepost_faults::{Action, Fault, Groups, Start, Trigger};
-use fencepost_stories::ByTier as _;
+use fencepost_scale::seeds;
 
 /// Whoever's order is taken first does not get to hear of it: its connection breaks.
 fn the_first_answer_is_lost() -> Scenario {
@@ -32,7 +32,7 @@ fn retried() -> Scenario {
 
 #[test]
 fn who_does_not_retry_does_not_know_and_harms_nobody() {
-    the_first_answer_is_lost().sweep_by_tier(200).must_never(Oversell);
+    the_first_answer_is_lost().sweep(seeds(100, 200)).must_never(Oversell);
     let outcome = the_first_answer_is_lost().run(1).expect("runs");
     assert_eq!(outcome.verdict.books.doubled, 0);
     let is_unknown = |kind: &str| kind == "order-unknown";
@@ -49,8 +49,8 @@ fn a_retried_order_is_sold_twice() {
 fn it_is_sold_twice_under_one_lock_and_one_token() {
     let fenced = || retried().but(|s| s.shop.fencing = Fencing::ReadsAndWrites);
     fenced().sweep(0..200).must_find(Oversell);
-    fenced().sweep_by_tier(200).must_never(TwoHolders);
-    fenced().sweep_by_tier(200).must_never(StaleWrite);
+    fenced().sweep(seeds(100, 200)).must_never(TwoHolders);
+    fenced().sweep(seeds(100, 200)).must_never(StaleWrite);
 }
 
 #[test]

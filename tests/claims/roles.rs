@@ -24,7 +24,6 @@ fn ensemble() -> Backend {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn only_the_leader_orders_and_turns_bring_every_client_to_it() {
     for (name, leaders) in [("leader-latch", 1), ("leader-selector", 3)] {
         let lock = Recipe::named(name).expect("a recipe");
@@ -65,7 +64,6 @@ fn a_broken_connection_leaves_a_role_free_unless_its_clients_queue_up_again() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_release_that_checks_the_owner_deletes_no_other_clients_node_while_the_servers_agree() {
     let in_bad_times = |checks_owner| {
         let mut lock = EphemeralNodeSettings::default();

@@ -3,7 +3,7 @@
 use fencepost::faults::{Start, Trigger};
 use fencepost::judge::ViolationKind::{Oversell, TwoHolders};
 use fencepost::prelude::*;
-use fencepost_stories::{seeds, systems};
+use fencepost_stories::systems;
 
 const SECOND: Duration = Duration::from_secs(1);
 
@@ -27,7 +27,7 @@ fn a_claim_waits_for_the_paused_holder_on_each_system() {
         assert!(verdict.first(Oversell).is_none() && verdict.why_unjudged(Oversell).is_some());
         let found = sale.clone().sweep(0..1).must_find(Oversell);
         assert_eq!(found.scenario.run(0).unwrap().verdict, found.outcome.verdict);
-        sale.with_token(TokenFrom::Store).sweep(seeds(1, 20)).must_never(Oversell);
+        sale.with_token(TokenFrom::Store).sweep(0..20).must_never(Oversell);
     }
 }
 

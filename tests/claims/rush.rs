@@ -31,7 +31,6 @@ fn no_fault_waits_for_one_buyer_of_a_crowd_and_each_plan_fits_into_a_file() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn most_pauses_of_a_crowd_meet_the_sale() {
     let shop = "duration = '20s'\nbackend.kind = 'redis'\nlock.recipe = 'set-nx'\nshop = { stock = 3, buyers = 40 }\n\
                 random_faults = { kinds = ['pause'], max = 1, on = 'clients' }";
@@ -47,7 +46,6 @@ fn most_pauses_of_a_crowd_meet_the_sale() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_failover_meets_a_sale_that_is_shorter_than_it() {
     for is_focused in [false, true] {
         let sale = flash_sale(100, is_focused).under(&[FaultKind::Failover], 1);

@@ -34,7 +34,6 @@ fn busy(lock: Recipe) -> Scenario {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn as_many_clients_work_as_there_are_permits() {
     for permits in 1..=3 {
         for lock in [redis_semaphore(permits), curator_semaphore(permits)] {

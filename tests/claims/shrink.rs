@@ -1,6 +1,6 @@
 //! A violating run shrinks to what it needs: from plans of ten faults, two or fewer in nine of ten cases.
 //!
-//! `.ci/long --test claims shrink:: -- --nocapture` prints how many are left of each.
+//! `cargo test --workspace --test claims shrink:: -- --nocapture` prints how many are left of each.
 
 use std::time::Duration;
 
@@ -9,6 +9,7 @@ use fencepost::judge::ViolationKind::{Oversell, TwoHolders};
 use fencepost::scenario::{Backend, RedisCluster, RedisSentinel, Scenario};
 use fencepost_redis::model::cluster::ClusterSettings;
 use fencepost_redis::model::server::RedisSettings;
+use fencepost_scale::scaled;
 use fencepost_scenario::shrink::Shrink;
 use rayon::prelude::*;
 
@@ -45,11 +46,10 @@ fn backends() -> [Backend; 3] {
 fn cases(sale: &Scenario) -> Vec<u64> {
     let draws_ten = |seed: &u64| sale.plan(*seed).len() == 10;
     let violates = |seed: &u64| !sale.run(*seed).expect("runs").verdict.violations.is_empty();
-    (0..).filter(draws_ten).filter(violates).take(CASES).collect()
+    (0..).filter(draws_ten).filter(violates).take(scaled(3, CASES)).collect()
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn two_faults_or_fewer_are_left_of_ten() {
     let left: Vec<(String, usize, u32)> = backends()
         .into_par_iter()
@@ -74,7 +74,6 @@ fn two_faults_or_fewer_are_left_of_ten() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_failover_alone_can_hand_one_lock_to_two_holders() {
     let [_, sentinels, _] = backends();
     let found = sale(sentinels).sweep(0..300).must_find(TwoHolders).shrunk_to(2);

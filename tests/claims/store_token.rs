@@ -7,7 +7,8 @@ use fencepost::judge::ViolationKind::{NoProgress, Oversell, TornRead, TwoHolders
 use fencepost::prelude::*;
 use fencepost_core::shop::Orders;
 use fencepost_explore::exhaust::Exhaust;
-use fencepost_stories::{corpus, of_corpus, sale, seeds_from, verdict_of};
+use fencepost_scale::{first, seeds};
+use fencepost_stories::{corpus, of_corpus, outcome_of, sale};
 
 fn hunts() -> [Scenario; 5] {
     ["redis", "sentinel", "cluster", "redlock", "zookeeper"]
@@ -31,7 +32,7 @@ fn each_oversale_from_two_holders_on_redis_or_zookeeper_has_this_cure() {
     for (name, _) in failures {
         let cure = corpus.iter().find(|it| it.1.cures.contains(name) && it.1.store_issues_tokens());
         let (_, cure) = cure.unwrap_or_else(|| panic!("{name} has no cure with the store's token"));
-        let verdict = verdict_of(cure);
+        let verdict = outcome_of(cure).verdict;
         assert_eq!(Level::of(verdict.kinds()), Level::Overlaps, "{name}");
         assert!(verdict.max_holders > 1 && verdict.books.sold > 0, "{name}");
     }
@@ -39,19 +40,16 @@ fn each_oversale_from_two_holders_on_redis_or_zookeeper_has_this_cure() {
 
 #[test]
 fn random_faults_give_two_holders_and_oversell_only_without_the_token() {
-    let failing = [(24, 39), (49, 49), (2, 2), (2, 11), (23, 111)];
-    for (hunt, (overlaps, oversells)) in hunts().into_iter().zip(failing) {
-        hunt.clone().sweep(seeds_from(overlaps, 500)).must_find(TwoHolders);
-        let tested = if cfg!(long_tests) { 0..500 } else { oversells..oversells + 1 };
-        hunt.clone().sweep(tested).must_never(Oversell);
-        with(TokenFrom::Lock, hunt).sweep(seeds_from(oversells, 500)).must_find(Oversell);
+    for hunt in hunts() {
+        hunt.clone().sweep(0..500).must_find(TwoHolders);
+        hunt.clone().sweep(seeds(120, 500)).must_never(Oversell);
+        with(TokenFrom::Lock, hunt).sweep(0..500).must_find(Oversell);
     }
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn so_does_each_single_fault() {
-    for hunt in hunts() {
+    for hunt in first(1, hunts()) {
         for (from, oversells) in [(TokenFrom::Store, false), (TokenFrom::Lock, true)] {
             let report =
                 Exhaust::of(with(from, hunt.clone()), 1).unwrap().at_changes().run().unwrap();
@@ -108,12 +106,10 @@ fn a_reader_that_holds_the_lock_alone_claims_a_token_too() {
     let sale = Scenario::default().under(&[FaultKind::Pause], 3).but(|s| {
         (s.shop.stock, s.shop.readers, s.shop.buyer.orders) = (3, Some(1), Orders::WithStock);
     });
-    let torn = sale.clone().sweep(seeds_from(82, 300)).must_find(TornRead);
+    let torn = sale.clone().sweep(0..300).must_find(TornRead);
     let verdict = with(TokenFrom::Store, torn.scenario).run(torn.outcome.run.seed).unwrap().verdict;
     assert!(verdict.first(TornRead).is_none() && verdict.books.fenced_off > 0, "{verdict:?}");
-    with(TokenFrom::Store, sale)
-        .sweep(seeds_from(82, if cfg!(long_tests) { 1_000 } else { 92 }))
-        .must_never(TornRead);
+    with(TokenFrom::Store, sale).sweep(seeds(100, 1_000)).must_never(TornRead);
 }
 
 #[test]

@@ -8,7 +8,8 @@ use fencepost::prelude::*;
 use fencepost::scenario::Outcome;
 use fencepost::world::SimTime;
 use fencepost::world::history::{Event, History, RecordId};
-use fencepost_stories::{seeds, systems};
+use fencepost_scale::seeds;
+use fencepost_stories::systems;
 use fencepost_world::judge::{Hold, HoldEnd, holds};
 use rayon::prelude::*;
 
@@ -363,25 +364,7 @@ fn check_failing_seeds(wanted: u64) {
 
 #[test]
 fn the_first_failing_seeds_of_each_system_have_whole_stories() {
-    if cfg!(long_tests) {
-        return check_failing_seeds(100);
-    }
-    let failing = [[0, 25, 29], [3, 7, 15], [11, 38, 42], [32, 33, 42]];
-    for (sale, seeds) in systems().iter().zip(failing) {
-        for first in seeds {
-            assert!(
-                (first..300).any(|seed| check(sale, seed)),
-                "{} oversells too seldom",
-                sale.title
-            );
-        }
-    }
-}
-
-#[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
-fn a_thousand_failing_seeds_of_each_system_have_whole_stories() {
-    check_failing_seeds(1_000);
+    check_failing_seeds(fencepost_scale::scaled(10, 1_000));
 }
 
 #[test]

@@ -2,7 +2,8 @@
 //! equal token.
 
 use fencepost::prelude::*;
-use fencepost_stories::{ByTier as _, of_corpus, systems, with_stale_holder};
+use fencepost_scale::seeds;
+use fencepost_stories::{of_corpus, systems, with_stale_holder};
 
 fn strict(scenario: Scenario) -> Scenario {
     scenario.but(|s| s.shop.fencing = Fencing::Strict)
@@ -29,7 +30,9 @@ fn two_holders_with_one_token_oversell_only_under_kleppmanns_check() {
 #[test]
 fn no_fault_oversells_under_the_strict_check() {
     for system in systems().into_iter().filter(|system| system.lock_gives_tokens()) {
-        strict(with_stale_holder(system)).sweep_by_tier(300).must_never(ViolationKind::Oversell);
+        strict(with_stale_holder(system))
+            .sweep(seeds(100, 300))
+            .must_never(ViolationKind::Oversell);
     }
 }
 

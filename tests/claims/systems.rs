@@ -2,7 +2,8 @@
 
 use fencepost::judge::ViolationKind::{Oversell, StuckLock, TwoHolders};
 use fencepost::prelude::*;
-use fencepost_stories::{seeds, systems};
+use fencepost_scale::seeds;
+use fencepost_stories::systems;
 
 const SECOND: Duration = Duration::from_secs(1);
 
@@ -49,7 +50,6 @@ fn redlock_says_before_the_first_run_that_it_has_no_token() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_search_finds_each_oversale_as_a_run_that_a_file_repeats() {
     for sale in broken().into_iter().chain([Scenario::default()]) {
         let found = sale.search(Faults::all()).must_find(Oversell);
@@ -59,7 +59,6 @@ fn the_search_finds_each_oversale_as_a_run_that_a_file_repeats() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_search_keeps_to_each_limit_and_adds_them_up() {
     // The lease is 2 s longer than the work.
     let (calm, short) = (|| no_delays(Faults::everyday()), SECOND * 3 / 2);
@@ -73,7 +72,6 @@ fn the_search_keeps_to_each_limit_and_adds_them_up() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_search_seeks_only_the_violation_of_its_claim() {
     let cured = Scenario::redis().with_token(TokenFrom::Store);
     cured.clone().search(Faults::all()).must_find(TwoHolders);
@@ -83,7 +81,6 @@ fn the_search_seeks_only_the_violation_of_its_claim() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_search_finds_the_everyday_losses_that_check_reports() {
     for lock in ["django-pglock", "quartz", "terraform-s3", "redsync@independent", "redis-lock"] {
         library(lock).search(Faults::everyday()).must_find(Oversell);

@@ -135,7 +135,6 @@ const HEAD: &str = "| seconds after the fault | real, run 1 | run 2 | run 3 | mo
                     |---|--:|--:|--:|--:|--:|";
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn sentinels_take_as_long_as_real_ones() {
     println!("{HEAD}");
     let (short, usual) = (Duration::from_secs(5), Duration::from_secs(30));
@@ -198,7 +197,6 @@ fn sentinels_take_as_long_as_real_ones() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn an_old_master_is_told_as_late_as_by_real_sentinels() {
     println!("{HEAD}");
     let by_command =
@@ -213,7 +211,6 @@ fn an_old_master_is_told_as_late_as_by_real_sentinels() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_cluster_takes_as_long_as_a_real_one() {
     println!("{HEAD}");
     let (short, usual) = (Duration::from_secs(5), Duration::from_secs(15));
@@ -250,7 +247,6 @@ fn a_cluster_takes_as_long_as_a_real_one() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_master_alone_goes_on_for_as_long_as_a_real_one() {
     println!("{HEAD}");
     let refuses =

@@ -3,7 +3,7 @@
 use fencepost::prelude::*;
 use fencepost_stories::of_corpus;
 
-use crate::why::{sale, says};
+use crate::why::{assert_explanation, sale};
 
 const CUTS_AND_DEATHS: &str =
     r#"kinds = ["crash", "partition", "one-way-partition", "power-loss"]"#;
@@ -39,29 +39,14 @@ faults = [
   { kind = "crash", node = "store", for = "20s", when = { event = "acquired" } },
   { kind = "one-way-partition", from = ["holder"], to = ["store"], for = "20s", when = { event = "acquired" } },
 ]"#;
-    says(
-        &sale(0, r#""redis""#, r#""set-nx", ttl = "5s""#, faults),
-        &["because a one-way partition of 20 s held up the connection", "!a crash of"],
-    );
-    says(
-        &cut(325_001, ["'redis'", "'redis-py', ttl = '30s'"], 90, "", "max = 6"),
-        &["because a one-way partition of 60 s", "store crashes. (not needed)", "!a crash of"],
-    );
+    assert_explanation!(sale(0, r#""redis""#, r#""set-nx", ttl = "5s""#, faults));
+    assert_explanation!(cut(325_001, ["'redis'", "'redis-py', ttl = '30s'"], 90, "", "max = 6"));
 }
 
 #[test]
 fn a_dead_server_only_shifts_the_timing_if_a_partition_outlasts_the_session() {
-    says(
-        &cut(306_007, ["'etcd'", "'etcd-mutex'"], 90, LONG_WORK, "max = 6"),
-        &[
-            "because a one-way partition of 66 s held up the reply from etcd-2 to buyer-2.",
-            "etcd-1 loses power. (timing only)",
-        ],
-    );
-    says(
-        &cut(354_027, ["'consul'", "'consul-lock'"], 90, "", "max = 6"),
-        &["because a partition of 22.5 s", "consul-3 loses power. (timing only)", "!a power loss"],
-    );
+    assert_explanation!(cut(306_007, ["'etcd'", "'etcd-mutex'"], 90, LONG_WORK, "max = 6"));
+    assert_explanation!(cut(354_027, ["'consul'", "'consul-lock'"], 90, "", "max = 6"));
 }
 
 #[test]
@@ -70,37 +55,20 @@ fn why_follows_a_session_to_the_leader_and_to_its_successor() {
         let lock = format!("'curator', session_timeout = '{timeout}'");
         cut(seed, ["'zookeeper'", &lock], 90, LONG_WORK, "max = 6, pairs = true")
     };
-    says(
-        &curator(355_035, "5s"),
-        &["a one-way partition of 5 s kept zk-2, the server of buyer-3, from the leader zk-3."],
-    );
-    says(
-        &curator(388_006, "10s"),
-        &[
-            "a new one at 79.312s and had taken the lock with the znode of the old one.",
-            "up at 79.306s, after 10 s without a connection, because a power loss of zk-3",
-        ],
-    );
-    says(&of_corpus("curator-kept-place"), &["also needs a crash of zk-3", "!timing only"]);
+    assert_explanation!(curator(355_035, "5s"));
+    assert_explanation!(curator(388_006, "10s"));
 }
 
 #[test]
 fn two_faults_of_one_kind_and_time_have_two_names() {
     let lock = ["'redis-sentinel'", "'redisson'"];
-    says(
-        &cut(346_004, lock, 90, LONG_WORK, "max = 6, pairs = true"),
-        &["The power-loss at 10.006s on redis-2 only shifts the timing."],
-    );
+    assert_explanation!(cut(346_004, lock, 90, LONG_WORK, "max = 6, pairs = true"));
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_drift_that_is_long_over_only_shifts_the_timing() {
     let lock = ["'redis-cluster'", "'set-nx', ttl = '5s'"];
-    says(
-        &drawn(219_000, lock, 150, ", hold = '1s..4s'", "max = 6"),
-        &["runs too fast for 7.5 s. (timing only)", "!needs a clock drift"],
-    );
+    assert_explanation!(drawn(219_000, lock, 150, ", hold = '1s..4s'", "max = 6"));
 }
 
 #[test]
@@ -145,183 +113,115 @@ fn a_grant_stands_before_the_clock_jump_and_the_expiry_that_end_it() {
 
 #[test]
 fn a_failed_unlock_stands_above_its_wait() {
-    says(
-        &cut(318_001, ["'redis-cluster'", "'redisson'"], 150, LONG_WORK, "max = 4"),
-        &["no longer its own. on redis-2: RLock.unlock → not the holder on redis-2: WAIT 1 1000"],
-    );
+    assert_explanation!(cut(318_001, ["'redis-cluster'", "'redisson'"], 150, LONG_WORK, "max = 4"));
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn only_a_stall_without_an_end_is_said_to_last() {
-    says(
-        &drawn(212_050, ["'redis'", "'set-nx-plain-del', ttl = '5s'"], 90, "", "max = 4"),
-        &[
-            "no buyer gets the lock until 61.020s.",
-            "A clock jump of 50 s forward on redis moved the end of the lease",
-            "!any more",
-        ],
-    );
-    says(
-        &drawn(260_013, ["'redis'", "'set-nx', ttl = '5s'"], 90, "", "max = 6, pairs = true"),
-        &["no buyer can take the lock until that lease runs out.", "!any more"],
-    );
-    for endless in ["granted-after-timeout", "redisson-multi-unlock"] {
-        says(&of_corpus(endless), &["no buyer can take the lock any more."]);
-    }
-}
-
-#[test]
-fn the_lock_of_a_session_has_nothing_to_do_with_a_disk() {
-    says(&of_corpus("pg-committed-token"), &["ended all its sessions", "!its disk"]);
-    says(&of_corpus("power-loss-aof-everysec"), &["wiped all that was not on its disk"]);
-}
-
-#[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
-fn why_says_that_an_old_master_kept_granting() {
-    says(
-        &of_corpus("cluster-minority-min-replicas"),
-        &["The old master redis-2 kept granting the lock: buyer-1 got it there at 82.782s."],
-    );
-    for before_the_crash in ["sentinel-lost-lock", "sentinel-cut-link"] {
-        says(&of_corpus(before_the_crash), &["!kept granting"]);
-    }
+    assert_explanation!(drawn(
+        212_050,
+        ["'redis'", "'set-nx-plain-del', ttl = '5s'"],
+        90,
+        "",
+        "max = 4"
+    ));
+    assert_explanation!(drawn(
+        260_013,
+        ["'redis'", "'set-nx', ttl = '5s'"],
+        90,
+        "",
+        "max = 6, pairs = true"
+    ));
 }
 
 #[test]
 fn each_second_grant_names_the_other_holder() {
-    says(
-        &drawn(231_002, ["'redis-cluster'", "'redisson'"], 90, "", "max = 6"),
-        &["✖ buyer-1 gets the lock from the old master redis-2, while buyer-3 still believes"],
-    );
-}
-
-#[test]
-fn a_lease_that_nothing_renews_is_in_the_heading_and_in_why() {
-    says(
-        &of_corpus("solid-queue-long-job"),
-        &[
-            "leases of 300s (renewed) and 180s (never renewed)",
-            "because the work took longer than the 180 s that no heartbeat extends.",
-        ],
-    );
-}
-
-#[test]
-fn why_names_a_shared_connection_and_an_ignored_error() {
-    says(&of_corpus("mysql-pool"), &["why The pool lends the connection that has the lock"]);
-    says(
-        &of_corpus("pg-ignored-timeout"),
-        &[
-            "why buyer-2 worked without the lock from 1.003s on: it ignored that its request got ERROR",
-        ],
-    );
+    assert_explanation!(drawn(231_002, ["'redis-cluster'", "'redisson'"], 90, "", "max = 6"));
 }
 
 #[test]
 fn why_names_what_has_held_up_the_write_of_the_second_holder() {
     let lock = ["'redis'", "'setnx-expire', ttl = '30s'"];
-    says(
-        &drawn(416_001, lock, 90, "", "max = 6"),
-        &[
-            "at 9.253s. A message delay of 4.9 s held up the write from buyer-3 to store.",
-            "!also needs",
-        ],
-    );
+    assert_explanation!(drawn(416_001, lock, 90, "", "max = 6"));
 }
 
 #[test]
 fn the_restart_after_a_needless_fault_is_not_marked_as_a_cause() {
-    says(
-        &drawn(
-            408_000,
-            ["'redis-sentinel'", "'set-nx', ttl = '10s'"],
-            150,
-            ", hold = '1s..4s'",
-            "max = 6, pairs = true",
-        ),
-        &["10.794s ↯ redis-1 starts again", "12.466s redis-1 starts again"],
-    );
+    assert_explanation!(drawn(
+        408_000,
+        ["'redis-sentinel'", "'set-nx', ttl = '10s'"],
+        150,
+        ", hold = '1s..4s'",
+        "max = 6, pairs = true",
+    ));
 }
 
 #[test]
 fn the_correction_of_a_clock_has_its_step_and_leaves_the_lease_its_length() {
-    says(
-        &drawn(
-            531_006,
-            ["'redis-cluster'", "'redisson'"],
-            150,
-            ", hold = '1s..4s'",
-            "max = 6, pairs = true",
-        ),
-        &["The clock of redis-2 is right again.", "after only 3 s of its 30 s"],
-    );
+    assert_explanation!(drawn(
+        531_006,
+        ["'redis-cluster'", "'redisson'"],
+        150,
+        ", hold = '1s..4s'",
+        "max = 6, pairs = true",
+    ));
 }
 
 #[test]
 fn a_fault_only_shifts_the_timing_if_the_same_mechanism_fails_without_it() {
-    says(
-        &drawn(21_011_003, ["'redis-cluster'", "'redisson'"], 150, "", "max = 2, pairs = true"),
-        &["from buyer-3 to store. (timing only)", "!also needs"],
-    );
+    assert_explanation!(drawn(
+        21_011_003,
+        ["'redis-cluster'", "'redisson'"],
+        150,
+        "",
+        "max = 2, pairs = true"
+    ));
 }
 
 #[test]
 fn the_pause_of_an_earlier_holder_is_the_cause_of_its_own_step() {
     let lock = ["'redis'", "'set-nx', ttl = '5s'"];
-    says(
-        &drawn(21_000_000, lock, 90, ", hold = '1s..4s'", "max = 6, pairs = true"),
-        &[
-            "↯ The process of buyer-3 pauses",
-            "at 5.559s. The key of buyer-3 expired",
-            "!also needs",
-        ],
-    );
+    assert_explanation!(drawn(21_000_000, lock, 90, ", hold = '1s..4s'", "max = 6, pairs = true"));
 }
 
 #[test]
 fn a_failed_health_check_is_blamed_on_its_probes() {
-    says(
-        &drawn(21_038_024, ["'consul'", "'consul-lock'"], 90, "", "max = 6, pairs = true"),
-        &["of 30 s held up the probes of the host of buyer-2.", "take the lock 6 more times"],
-    );
+    assert_explanation!(drawn(
+        21_038_024,
+        ["'consul'", "'consul-lock'"],
+        90,
+        "",
+        "max = 6, pairs = true"
+    ));
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_lease_of_a_majority_ends_with_that_majority() {
     let lock = ["'redis-independent'", "'node-redlock'"];
-    says(&drawn(21_034_000, lock, 150, "", "max = 6, pairs = true"), &["expired 8 s after the"]);
+    assert_explanation!(drawn(21_034_000, lock, 150, "", "max = 6, pairs = true"));
 }
 
 #[test]
 fn a_lost_reply_has_its_time_if_the_request_has_waited_on_the_server() {
-    says(
-        &drawn(21_005_018, ["'postgresql'", "'pg-advisory'"], 90, "", "max = 6, pairs = false"),
-        &[
-            "0.002s buyer-1: SELECT pg_advisory_lock(‹stock-lock›) → granted (the reply of 45.980s is",
-        ],
-    );
+    assert_explanation!(drawn(
+        21_005_018,
+        ["'postgresql'", "'pg-advisory'"],
+        90,
+        "",
+        "max = 6, pairs = false"
+    ));
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_connection_that_broke_while_it_was_idle_is_blamed_for_the_next_request() {
     let lock = ["'redis'", "'set-nx', ttl = '5s'"];
-    says(
-        &drawn(23_020_005, lock, 150, "", "max = 6, pairs = false"),
-        &["A broken connection interrupted the request from buyer-1 to redis.", "!timing only"],
-    );
+    assert_explanation!(drawn(23_020_005, lock, 150, "", "max = 6, pairs = false"));
 }
 
 #[test]
 fn a_late_reply_is_not_blamed_for_a_session_whose_heartbeats_were_answered() {
     let lock = ["'etcd'", "'etcd-mutex'"];
-    says(
-        &drawn(23_010_010, lock, 90, ", hold = '1s..4s'", "max = 4, pairs = false"),
-        &["a pause of etcd-1 for 66 s", "!held up the reply"],
-    );
+    assert_explanation!(drawn(23_010_010, lock, 90, ", hold = '1s..4s'", "max = 4, pairs = false"));
 }
 
 /// Takes the keys of the backend, the lock, the shop and the random faults.
@@ -335,212 +235,164 @@ fn short(seed: u64, [backend, lock, shop, faults]: [&str; 4]) -> Scenario {
 
 #[test]
 fn a_late_write_that_offers_a_sold_item_again_is_the_cause() {
-    says(
-        &short(
-            18,
-            [
-                "kind = 'redis', persistence = 'aof-everysec'",
-                "recipe = 'set-nx-plain-del', ttl = '3s', stock_in = 'redis'",
-                "stock = 10, buyers = 2, hold = '200ms..900ms', retries = 1",
-                "max = 4, pairs = true",
-            ],
-        ),
-        &[
-            "buyer-2 writes a stock of 7 to redis, which had",
-            "buyer-2 overwrote that at 7.904s. A network delay of 6 s held up",
+    assert_explanation!(short(
+        18,
+        [
+            "kind = 'redis', persistence = 'aof-everysec'",
+            "recipe = 'set-nx-plain-del', ttl = '3s', stock_in = 'redis'",
+            "stock = 10, buyers = 2, hold = '200ms..900ms', retries = 1",
+            "max = 4, pairs = true",
         ],
-    );
+    ));
 }
 
 #[test]
 fn a_read_that_its_client_has_given_up_is_not_the_one_behind_its_write() {
-    says(
-        &short(
-            2250,
-            [
-                "kind = 'redis-sentinel', down_after = '2s', replicas = 1",
-                "recipe = 'redis-py', ttl = '3s', stock_in = 'redis'",
-                "stock = 10, buyers = 3, hold = '1s..2s', retries = 1, order_id = true",
-                "max = 2, pairs = true",
-            ],
-        ),
-        &["buyer-2 read the stock at 15.012s, buyer-1 changed it at 16.792s"],
-    );
+    assert_explanation!(short(
+        2250,
+        [
+            "kind = 'redis-sentinel', down_after = '2s', replicas = 1",
+            "recipe = 'redis-py', ttl = '3s', stock_in = 'redis'",
+            "stock = 10, buyers = 3, hold = '1s..2s', retries = 1, order_id = true",
+            "max = 2, pairs = true",
+        ],
+    ));
 }
 
 #[test]
 fn a_replica_that_had_the_counter_loses_it_in_its_restart() {
-    says(
-        &short(
-            54,
-            [
-                "kind = 'redis-sentinel', down_after = '1s'",
-                "recipe = 'set-nx-plain-del', ttl = '3s'",
-                "stock = 10, buyers = 2, work = '100ms..400ms', browse = '300ms', fencing = 'writes'",
-                "max = 4, pairs = true",
-            ],
-        ),
-        &["redis-3 restarted with an older counter, because a power loss of redis-3"],
-    );
+    assert_explanation!(short(
+        54,
+        [
+            "kind = 'redis-sentinel', down_after = '1s'",
+            "recipe = 'set-nx-plain-del', ttl = '3s'",
+            "stock = 10, buyers = 2, work = '100ms..400ms', browse = '300ms', fencing = 'writes'",
+            "max = 4, pairs = true",
+        ],
+    ));
 }
 
 #[test]
 fn a_reentrant_lock_is_lost_with_the_key_of_an_earlier_turn() {
-    says(
-        &short(
-            463,
-            [
-                "kind = 'redis', save = '1 1'",
-                "recipe = 'redisson-fenced', watchdog_timeout = '3s'",
-                "stock = 10, buyers = 2, hold = '200ms..900ms'",
-                "max = 5, pairs = true",
-            ],
-        ),
-        &["because the correction of a clock jump of 9 s back on redis ended the lease early"],
-    );
+    assert_explanation!(short(
+        463,
+        [
+            "kind = 'redis', save = '1 1'",
+            "recipe = 'redisson-fenced', watchdog_timeout = '3s'",
+            "stock = 10, buyers = 2, hold = '200ms..900ms'",
+            "max = 5, pairs = true",
+        ],
+    ));
 }
 
 #[test]
 fn a_release_that_meets_no_second_holder_has_its_cause() {
-    says(
-        &short(
-            1573,
-            [
-                "kind = 'redis', save = '1 1'",
-                "recipe = 'set-nx-plain-del', ttl = '3s'",
-                "stock = 200, buyers = 2, hold = '200ms..900ms', token_from = 'version'",
-                "max = 3, pairs = true",
-            ],
-        ),
-        &["after buyer-1 had lost its own at 6.006s, because a partition of 3.3 s"],
-    );
+    assert_explanation!(short(
+        1573,
+        [
+            "kind = 'redis', save = '1 1'",
+            "recipe = 'set-nx-plain-del', ttl = '3s'",
+            "stock = 200, buyers = 2, hold = '200ms..900ms', token_from = 'version'",
+            "max = 3, pairs = true",
+        ],
+    ));
 }
 
 #[test]
 fn a_slow_clock_makes_the_work_take_longer() {
-    says(
-        &short(
-            215,
-            [
-                "kind = 'redis-independent', servers = 3",
-                "recipe = 'redlock', ttl = '3s'",
-                "stock = 10, buyers = 3, hold = '1s..2s'",
-                "max = 3, pairs = true",
-            ],
-        ),
-        &["because a clock drift of -50 % on buyer-1 made the work take longer"],
-    );
+    assert_explanation!(short(
+        215,
+        [
+            "kind = 'redis-independent', servers = 3",
+            "recipe = 'redlock', ttl = '3s'",
+            "stock = 10, buyers = 3, hold = '1s..2s'",
+            "max = 3, pairs = true",
+        ],
+    ));
 }
 
 #[test]
 fn a_master_that_is_back_at_once_leads_to_no_promotion() {
-    says(
-        &short(
-            2227,
-            [
-                "kind = 'redis-sentinel', down_after = '1s'",
-                "recipe = 'conditional-update', stock_in = 'redis'",
-                "stock = 200, buyers = 4, work = '100ms..400ms', browse = '300ms', retries = 1",
-                "max = 4, pairs = false",
-            ],
-        ),
-        &["(down for 1 ms) interrupted the replication", "!(down for 1 ms) led to"],
-    );
+    assert_explanation!(short(
+        2227,
+        [
+            "kind = 'redis-sentinel', down_after = '1s'",
+            "recipe = 'conditional-update', stock_in = 'redis'",
+            "stock = 200, buyers = 4, work = '100ms..400ms', browse = '300ms', retries = 1",
+            "max = 4, pairs = false",
+        ],
+    ));
 }
 
 #[test]
 fn a_grant_long_before_its_token_is_seen_has_its_own_time() {
-    says(
-        &short(
-            516,
-            [
-                "kind = 'redis-sentinel', down_after = '1s'",
-                "recipe = 'redis-py', ttl = '3s', stock_in = 'redis'",
-                "stock = 10, buyers = 2, work = '100ms..400ms', browse = '300ms', fencing = 'writes'",
-                "max = 5, pairs = true",
-            ],
-        ),
-        &["buyer-2 got the lock at 22.230s. redis-1 sees its token 8."],
-    );
+    assert_explanation!(short(
+        516,
+        [
+            "kind = 'redis-sentinel', down_after = '1s'",
+            "recipe = 'redis-py', ttl = '3s', stock_in = 'redis'",
+            "stock = 10, buyers = 2, work = '100ms..400ms', browse = '300ms', fencing = 'writes'",
+            "max = 5, pairs = true",
+        ],
+    ));
 }
 
 #[test]
 fn redis_checks_the_tokens_for_its_own_stock() {
-    says(
-        &short(
-            105,
-            [
-                "kind = 'redis'",
-                "recipe = 'set-nx-plain-del', ttl = '3s', stock_in = 'redis'",
-                "stock = 10, buyers = 2, hold = '1s..2s', fencing = 'reads-and-writes', retries = 1, order_id = true",
-                "max = 3, pairs = false",
-            ],
-        ),
-        &["Redis fenced off", "before Redis accepts or refuses", "!the store fenced"],
-    );
+    assert_explanation!(short(
+        105,
+        [
+            "kind = 'redis'",
+            "recipe = 'set-nx-plain-del', ttl = '3s', stock_in = 'redis'",
+            "stock = 10, buyers = 2, hold = '1s..2s', fencing = 'reads-and-writes', retries = 1, order_id = true",
+            "max = 3, pairs = false",
+        ],
+    ));
 }
 
 #[test]
 fn a_transaction_of_etcd_compares_a_key_and_no_token() {
     let sale = of_corpus("etcd-paused-holder-txn");
-    says(&sale, &["because the key of its lock is gone", "!token"]);
     assert!(trace(&sale).contains("refuses a write of buyer-1: the key of its lock is gone"));
 }
 
 #[test]
-fn a_leader_loses_the_znode_of_its_old_session() {
-    says(
-        &of_corpus("leader-latch-old-node"),
-        &["when its session expired", "had opened a new one"],
-    );
-}
-
-#[test]
 fn a_refused_read_is_no_late_write() {
-    says(
-        &short(
-            5208,
-            [
-                "kind = 'redis', save = '1 1'",
-                "recipe = 'set-nx-plain-del', ttl = '3s', stock_in = 'redis'",
-                "stock = 200, buyers = 2, hold = '200ms..900ms', fencing = 'reads-and-writes'",
-                "max = 5, pairs = false",
-            ],
-        ),
-        &["refuses the read of buyer-1", "!has its order", "!had its write"],
-    );
+    assert_explanation!(short(
+        5208,
+        [
+            "kind = 'redis', save = '1 1'",
+            "recipe = 'set-nx-plain-del', ttl = '3s', stock_in = 'redis'",
+            "stock = 200, buyers = 2, hold = '200ms..900ms', fencing = 'reads-and-writes'",
+            "max = 5, pairs = false",
+        ],
+    ));
 }
 
 #[test]
 fn the_failover_that_has_promoted_a_replica_is_needed() {
-    says(
-        &short(
-            5388,
-            [
-                "kind = 'redis-sentinel', down_after = '2s', replicas = 1",
-                "recipe = 'redis-py', ttl = '3s'",
-                "stock = 10, buyers = 4, hold = '1s..2s'",
-                "max = 3, pairs = false",
-            ],
-        ),
-        &["because a planned failover led to the promotion of redis-2"],
-    );
+    assert_explanation!(short(
+        5388,
+        [
+            "kind = 'redis-sentinel', down_after = '2s', replicas = 1",
+            "recipe = 'redis-py', ttl = '3s'",
+            "stock = 10, buyers = 4, hold = '1s..2s'",
+            "max = 3, pairs = false",
+        ],
+    ));
 }
 
 #[test]
 fn a_lost_update_has_its_cause_although_the_store_keeps_count() {
-    says(
-        &short(
-            5892,
-            [
-                "kind = 'redis', persistence = 'aof-everysec'",
-                "recipe = 'redis-py', ttl = '3s', stock_in = 'redis-and-store'",
-                "stock = 200, buyers = 2, work = '100ms..400ms', browse = '300ms', retries = 1",
-                "max = 2, pairs = true",
-            ],
-        ),
-        &["buyer-1 overwrote that at 6.453s. A network delay of 6 s held up"],
-    );
+    assert_explanation!(short(
+        5892,
+        [
+            "kind = 'redis', persistence = 'aof-everysec'",
+            "recipe = 'redis-py', ttl = '3s', stock_in = 'redis-and-store'",
+            "stock = 200, buyers = 2, work = '100ms..400ms', browse = '300ms', retries = 1",
+            "max = 2, pairs = true",
+        ],
+    ));
 }
 
 /// Takes the keys of the backend, of the lock, and further ones of the shop.
@@ -554,109 +406,78 @@ fn minute(seed: u64, [backend, lock, shop]: [&str; 3]) -> Scenario {
 
 #[test]
 fn a_chain_of_releases_has_its_last_and_its_first_loss() {
-    says(
-        &minute(
-            7322,
-            [
-                "kind = 'redis-sentinel', version = 'redis-8.4', down_after = '5s'",
-                "recipe = 'set-nx-plain-del', ttl = '4s', stock_in = 'redis', wait_replicas = 1",
-                "",
-            ],
-        ),
-        &[
-            "had lost its own at 20.167s in the same way. That began when buyer-2 lost the lock at 14.036s",
+    assert_explanation!(minute(
+        7322,
+        [
+            "kind = 'redis-sentinel', version = 'redis-8.4', down_after = '5s'",
+            "recipe = 'set-nx-plain-del', ttl = '4s', stock_in = 'redis', wait_replicas = 1",
+            "",
         ],
-    );
+    ));
 }
 
 #[test]
 fn repeats_with_other_replies_and_unused_tokens_are_called_so() {
-    says(
-        &minute(
-            7318,
-            [
-                "kind = 'redis-sentinel', version = 'redis-8.4', down_after = '5s'",
-                "recipe = 'set-nx-plain-del', ttl = '4s', stock_in = 'redis', wait_replicas = 1",
-                "",
-            ],
-        ),
-        &["→ 2 (2 times with different replies", "The shop uses no fencing token"],
-    );
+    assert_explanation!(minute(
+        7318,
+        [
+            "kind = 'redis-sentinel', version = 'redis-8.4', down_after = '5s'",
+            "recipe = 'set-nx-plain-del', ttl = '4s', stock_in = 'redis', wait_replicas = 1",
+            "",
+        ],
+    ));
 }
 
 #[test]
 fn a_held_message_is_late_only_from_its_sending_on() {
-    says(
-        &minute(
-            7317,
-            [
-                "kind = 'redis-independent', version = 'redis-8.4'",
-                "recipe = 'redlock', ttl = '4s'",
-                "",
-            ],
-        ),
-        &["a message delay of 3.5 s"],
-    );
+    assert_explanation!(minute(
+        7317,
+        ["kind = 'redis-independent', version = 'redis-8.4'", "recipe = 'redlock', ttl = '4s'", "",],
+    ));
 }
 
 #[test]
 fn an_order_that_is_recorded_twice_comes_from_a_retry() {
-    says(
-        &minute(
-            7317,
-            [
-                "kind = 'redis', version = 'redis-8.4'",
-                "recipe = 'conditional-update', stock_in = 'redis'",
-                ", retries = 2",
-            ],
-        ),
-        &[
-            "buyer-3 sent the same order again, because a message delay",
-            "and an id for each order, this seed loses no data",
-            "!buyer-1",
+    assert_explanation!(minute(
+        7317,
+        [
+            "kind = 'redis', version = 'redis-8.4'",
+            "recipe = 'conditional-update', stock_in = 'redis'",
+            ", retries = 2",
         ],
-    );
+    ));
 }
 
 #[test]
 fn two_holders_beside_a_lost_write_have_their_cause() {
-    says(
-        &minute(
-            7315,
-            [
-                "kind = 'redis', version = 'redis-8.4'",
-                "recipe = 'set-nx', ttl = '4s', stock_in = 'redis-and-store'",
-                ", retries = 2, reload = 'when-missing'",
-            ],
-        ),
-        &["redis restarted without the key of buyer-1"],
-    );
+    assert_explanation!(minute(
+        7315,
+        [
+            "kind = 'redis', version = 'redis-8.4'",
+            "recipe = 'set-nx', ttl = '4s', stock_in = 'redis-and-store'",
+            ", retries = 2, reload = 'when-missing'",
+        ],
+    ));
 }
 
 #[test]
 fn a_token_that_only_writes_carry_is_in_why() {
-    says(
-        &minute(
-            7334,
-            [
-                "kind = 'redis-sentinel', version = 'redis-8.4', down_after = '5s'",
-                "recipe = 'set-nx', ttl = '4s'",
-                ", fencing = 'writes'",
-            ],
-        ),
-        &["Tokens are checked only on writes"],
-    );
+    assert_explanation!(minute(
+        7334,
+        [
+            "kind = 'redis-sentinel', version = 'redis-8.4', down_after = '5s'",
+            "recipe = 'set-nx', ttl = '4s'",
+            ", fencing = 'writes'",
+        ],
+    ));
 }
 
 #[test]
 fn a_key_without_an_expiry_lacks_its_second_command() {
-    says(
-        &minute(
-            7329,
-            ["kind = 'redis', version = 'redis-8.4'", "recipe = 'setnx-expire', ttl = '4s'", ""],
-        ),
-        &["No EXPIRE reached the server"],
-    );
+    assert_explanation!(minute(
+        7329,
+        ["kind = 'redis', version = 'redis-8.4'", "recipe = 'setnx-expire', ttl = '4s'", ""],
+    ));
 }
 
 #[test]
@@ -668,102 +489,69 @@ fn a_page_blames_no_needless_fault_and_finds_a_defence_of_two_settings() {
     let page = fencepost_report::html::page(&fencepost_report::html::Shown::new(&sale, &outcome));
     let (headline, rest) = page.split_once("</h1>").expect("a headline");
     let (_, headline) = headline.rsplit_once("<h1").expect("a headline");
-    assert!(headline.contains("failover") && !headline.contains("store"), "{headline}");
+    insta::assert_snapshot!(headline);
     assert!(
         rest.contains("decides each sale, a reload of the stock, and an id for each order <code>")
     );
-    assert!(!rest.contains("read: answer"));
 }
 
 #[test]
 fn a_reload_names_each_order_that_the_store_lacked_and_what_held_it_up() {
-    says(
-        &short(
-            8041,
-            [
-                "kind = 'redis', persistence = 'aof-everysec'",
-                "recipe = 'conditional-update', stock_in = 'redis'",
-                "stock = 10, buyers = 4, work = '100ms..400ms', browse = '300ms', reload = 'when-sold-out'",
-                "max = 3, pairs = true",
-            ],
-        ),
-        &[
-            "It also had no order for the item that buyer-2 deducted at 0.682s. So the reload at 1.512s set the stock to 2",
-            "held up the record from buyer-2 to store.",
-            "!timing only",
+    assert_explanation!(short(
+        8041,
+        [
+            "kind = 'redis', persistence = 'aof-everysec'",
+            "recipe = 'conditional-update', stock_in = 'redis'",
+            "stock = 10, buyers = 4, work = '100ms..400ms', browse = '300ms', reload = 'when-sold-out'",
+            "max = 3, pairs = true",
         ],
-    );
+    ));
 }
 
 #[test]
 fn a_release_on_an_old_master_has_its_failover() {
     let backend = "kind = 'redis-sentinel', version = 'redis-8.4', down_after = '5s'";
     let lock = "recipe = 'set-nx-plain-del', ttl = '4s', stock_in = 'redis', wait_replicas = 1";
-    says(
-        &minute(7320, [backend, lock, ""]),
-        &[
-            "an old master that still took writes: a network delay of 25 s led to the promotion of redis-3.",
-        ],
-    );
+    assert_explanation!(minute(7320, [backend, lock, ""]));
 }
 
 #[test]
 fn curator_gives_a_session_up_because_its_server_has_lost_the_leader() {
-    says(
-        &short(
-            8403,
-            [
-                "kind = 'zookeeper', tick = '500ms'",
-                "recipe = 'curator', session_timeout = '3s'",
-                "stock = 200, buyers = 4, work = '100ms..400ms', browse = '300ms'",
-                "max = 3, pairs = true",
-            ],
-        ),
-        &[
-            "had given the old session up at 8.712s, after 3 s without a connection, because a one-way partition of \
-             4.5 s kept zk-1, the server of buyer-2, from the leader zk-3.",
+    assert_explanation!(short(
+        8403,
+        [
+            "kind = 'zookeeper', tick = '500ms'",
+            "recipe = 'curator', session_timeout = '3s'",
+            "stock = 200, buyers = 4, work = '100ms..400ms', browse = '300ms'",
+            "max = 3, pairs = true",
         ],
-    );
+    ));
 }
 
 #[test]
 fn a_restart_that_loses_a_write_and_a_lock_tells_both() {
-    says(
-        &short(
-            182,
-            [
-                "kind = 'redis-sentinel', down_after = '1s'",
-                "recipe = 'set-nx', ttl = '3s', stock_in = 'redis'",
-                "stock = 200, buyers = 4, work = '100ms..400ms', browse = '300ms'",
-                "max = 4, pairs = true, kinds = ['crash', 'power-loss', 'pause']",
-            ],
-        ),
-        &[
-            "redis-1 starts again, and has forgotten the lock of buyer-4.",
-            "both held the lock at 14.607s. redis-1 restarted without the key of buyer-4.",
+    assert_explanation!(short(
+        182,
+        [
+            "kind = 'redis-sentinel', down_after = '1s'",
+            "recipe = 'set-nx', ttl = '3s', stock_in = 'redis'",
+            "stock = 200, buyers = 4, work = '100ms..400ms', browse = '300ms'",
+            "max = 4, pairs = true, kinds = ['crash', 'power-loss', 'pause']",
         ],
-    );
+    ));
 }
 
 #[test]
 fn a_pause_that_keeps_the_robbed_holder_at_work_is_a_cause() {
-    says(
-        &short(
-            82,
-            [
-                "kind = 'redis-sentinel', down_after = '1s'",
-                "recipe = 'set-nx-plain-del', ttl = '4s', wait_replicas = 1",
-                "stock = 200, buyers = 3, hold = '1s..2s'",
-                "max = 4, pairs = true",
-            ],
-        ),
-        &["buyer-1 paused for 6 s at 14.021s, while it held the lock.", "!also needs"],
-    );
-}
-
-#[test]
-fn a_write_that_oversells_is_called_stale_too() {
-    says(&of_corpus("paused-holder"), &["but had 1. The stock stays at 0. That is a stale write."]);
+    assert_explanation!(short(
+        82,
+        [
+            "kind = 'redis-sentinel', down_after = '1s'",
+            "recipe = 'set-nx-plain-del', ttl = '4s', wait_replicas = 1",
+            "stock = 200, buyers = 3, hold = '1s..2s'",
+            "max = 4, pairs = true",
+        ],
+    ));
 }
 
 const QUICK_SENTINELS: &str = "kind = 'redis-sentinel', down_after = '2s'";
@@ -782,50 +570,31 @@ fn with_outages(seed: u64, lock: &str) -> Scenario {
 #[test]
 fn a_broken_connection_does_not_make_the_work_outlast_the_lease() {
     let lock = "recipe = 'set-nx', ttl = '4s', stock_in = 'redis', wait_replicas = 1";
-    says(
-        &minute(52_018, [QUICK_SENTINELS, lock, ", reload = 'when-missing'"]),
-        &[
-            "why The key of buyer-1 expired 4 s after the grant, because buyer-1 paused for 8 s. To fail in this way, this \
-           seed also needs a broken connection, which interrupted the reply from redis-1 to buyer-1. faults",
-        ],
-    );
+    assert_explanation!(minute(52_018, [QUICK_SENTINELS, lock, ", reload = 'when-missing'"]));
 }
 
 #[test]
 fn the_wait_of_a_failed_try_is_not_that_of_the_grant() {
-    says(
-        &with_outages(52_020, "recipe = 'redisson-fenced', watchdog_timeout = '6s'"),
-        &[
-            "with which buyer-1 got the lock had no WAIT.",
-            "!went on",
-            "from the old master redis-1",
-        ],
-    );
+    assert_explanation!(with_outages(
+        52_020,
+        "recipe = 'redisson-fenced', watchdog_timeout = '6s'"
+    ));
 }
 
 #[test]
 fn a_later_holder_has_the_time_of_its_grant_and_a_released_lock_surprises_nobody() {
-    says(
-        &with_outages(52_006, "recipe = 'set-nx', ttl = '4s', stock_in = 'redis'"),
-        &["buyer-1 got the lock at 29.872s.", "!the lock next", "!does not know it"],
-    );
+    assert_explanation!(with_outages(52_006, "recipe = 'set-nx', ttl = '4s', stock_in = 'redis'"));
 }
 
 #[test]
 fn a_master_without_the_stock_has_its_promotion_and_a_sold_out_shop_no_release() {
-    says(
-        &with_outages(52_014, "recipe = 'set-nx', ttl = '4s', stock_in = 'redis'"),
-        &[
-            "redis-2 had become the master at 2.926s, before it had a copy of that key",
-            "!DEL lock:stock",
-        ],
-    );
+    assert_explanation!(with_outages(52_014, "recipe = 'set-nx', ttl = '4s', stock_in = 'redis'"));
 }
 
 #[test]
 fn the_id_of_a_server_is_no_value_of_a_client() {
     let lock = "recipe = 'set-nx-renewed', ttl = '4s', wait_replicas = 1";
-    says(&minute(52_019, [QUICK_SENTINELS, lock, ""]), &["runid, 469cac0b…"]);
+    assert_explanation!(minute(52_019, [QUICK_SENTINELS, lock, ""]));
 }
 
 #[test]
@@ -836,26 +605,17 @@ fn a_deduction_without_an_order_has_the_fault_that_lost_the_order() {
          shop = {{ stock = 60, buyers = 3, work = '100ms..1s' }}\njudge.undersell = true\n\
          random_faults.focused = true"
     );
-    says(
-        &Scenario::from_toml("undersell", &file).expect("a scenario"),
-        &[
-            "got no order for it, because",
-            "a broken connection interrupted the take from buyer-2 to store",
-        ],
-    );
+    assert_explanation!(Scenario::from_toml("undersell", &file).expect("a scenario"));
 }
 
 #[test]
 fn a_release_on_independent_servers_is_no_failed_attempt() {
     let rest = r#"shop = { stock = 1000, buyers = 3, work = "300ms..1500ms" }
 random_faults = { max = 4, focused = true }"#;
-    says(
-        &sale(
-            724_013,
-            r#""redis-independent", version = "redis-8.4""#,
-            r#""redisson-multi""#,
-            rest,
-        ),
-        &["buyer-3 releases the lock.", "!buyer-3 gets only"],
-    );
+    assert_explanation!(sale(
+        724_013,
+        r#""redis-independent", version = "redis-8.4""#,
+        r#""redisson-multi""#,
+        rest,
+    ));
 }

@@ -53,7 +53,6 @@ fn orders_recorded(outcome: &Outcome) -> Vec<u64> {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn nobody_is_harmed_while_nothing_goes_wrong_wherever_the_run_ends() {
     for orders in [Orders::AfterStock, Orders::BeforeStock] {
         must_never_go_wrong(shop(orders), 0..100);
@@ -80,7 +79,6 @@ fn a_crash_after_the_stock_loses_a_piece() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_buyer_that_starts_again_has_forgotten_the_order_and_makes_others() {
     let crashed = shop(Orders::AfterStock)
         .but(|s| s.faults.push(when("store", "stock-written", crash(), Duration::from_secs(1))));
@@ -113,7 +111,6 @@ fn an_order_before_the_stock_is_not_undone_when_the_token_is_refused() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_store_without_a_mark_takes_the_order_of_a_holder_that_was() {
     let paused = || {
         shop(Orders::AfterStock)

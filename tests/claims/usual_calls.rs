@@ -101,7 +101,6 @@ fn an_outcome_has_a_short_text() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_smallest_run_has_no_longer_pause_than_the_test() {
     let sale = Scenario::redis().with_lease(30 * SECOND).with_work(15 * SECOND);
     let found: Found = sale.with_faults([pause(16)]).sweep(0..1).must_find(Oversell).shrunk_to(1);
@@ -109,7 +108,6 @@ fn the_smallest_run_has_no_longer_pause_than_the_test() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_smallest_run_stays_within_the_limits_of_a_search() {
     let found = Scenario::redis().search(Faults::everyday()).must_find(Oversell).shrunk_to(4);
     let faults = found.scenario.faults;
@@ -129,7 +127,6 @@ fn a_failure_names_the_lock_under_test_and_advises_in_rust() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_lost_deduction_gets_its_advice_in_rust_too() {
     let dies = Fault::power_loss(Who::Master).at(When::UnreplicatedDeduction);
     let sale = Scenario::sentinel().with_stock_in(StockPlace::Redis).with_faults([dies]);

@@ -5,7 +5,7 @@ use std::time::Duration;
 use fencepost::judge::Level;
 use fencepost::judge::ViolationKind::{Oversell, StaleWrite, TornRead, TwoHolders};
 use fencepost::prelude::*;
-use fencepost_stories::{of_corpus, sale, seeds, verdict_of};
+use fencepost_stories::{of_corpus, outcome_of, sale};
 
 fn trace(scenario: &Scenario) -> String {
     report::trace(scenario, &scenario.run(scenario.seed).expect("it runs"))
@@ -20,7 +20,7 @@ fn the_story_shows_the_write_that_raises_the_version_and_the_refusal() {
 #[test]
 fn a_stale_holder_with_the_current_version_writes_and_loses_no_data() {
     let slow = of_corpus("every-order-refused").with_token(TokenFrom::Version);
-    let verdict = verdict_of(&slow);
+    let verdict = outcome_of(&slow).verdict;
     assert_eq!(verdict.kinds(), [TwoHolders, StaleWrite].into());
     assert_eq!(Level::of(verdict.kinds()), Level::Overlaps);
     assert_eq!((verdict.books.sold, verdict.books.remaining), (3, 0));
@@ -29,19 +29,19 @@ fn a_stale_holder_with_the_current_version_writes_and_loses_no_data() {
 
 #[test]
 fn a_crowd_without_a_lock_buys_the_whole_stock() {
-    let verdict = verdict_of(&of_corpus("no-lock-crowd").with_token(TokenFrom::Version));
+    let verdict = outcome_of(&of_corpus("no-lock-crowd").with_token(TokenFrom::Version)).verdict;
     assert_eq!((verdict.kinds(), verdict.books.sold), ([].into(), 10));
     assert!(verdict.books.fenced_off > 0);
 }
 
 #[test]
 fn a_write_that_is_sent_twice_counts_once() {
-    let doubled = |from| verdict_of(&of_corpus("retried-order").with_token(from)).books.doubled;
+    let doubled =
+        |from| outcome_of(&of_corpus("retried-order").with_token(from)).verdict.books.doubled;
     assert_eq!([TokenFrom::Store, TokenFrom::Version].map(doubled), [1, 0]);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn random_faults_with_retries_and_late_writes_oversell_only_without_the_version() {
     for system in ["redis", "sentinel", "redlock", "zookeeper"] {
         let hunt = of_corpus(&format!("store-token-{system}")).but(|s| {
@@ -55,7 +55,6 @@ fn random_faults_with_retries_and_late_writes_oversell_only_without_the_version(
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn every_recipe_checks_the_version_or_has_a_warning() {
     for recipe in Recipe::list() {
         let scenario = sale(recipe.clone(), recipe.backends()[0].clone())
@@ -72,8 +71,8 @@ fn every_recipe_checks_the_version_or_has_a_warning() {
 fn a_reader_notices_a_write_between_its_two_reads() {
     let sale = of_corpus("no-lock-store-token").but(|s| s.shop.readers = Some(1));
     let torn = sale.clone().but(|s| s.shop.lock_use.token_from = TokenFrom::Lock);
-    assert!(verdict_of(&torn).first(TornRead).is_some());
-    sale.with_token(TokenFrom::Version).sweep(seeds(3, 100)).sample().must_never(TornRead);
+    assert!(outcome_of(&torn).verdict.first(TornRead).is_some());
+    sale.with_token(TokenFrom::Version).sweep(0..100).must_never(TornRead);
 }
 
 #[test]

@@ -3,7 +3,8 @@
 use fencepost::judge::Level;
 use fencepost::prelude::*;
 use fencepost::scenario::Outcome;
-use fencepost_stories::{of_corpus, systems};
+use fencepost_scale::{scaled, seeds};
+use fencepost_stories::systems;
 use fencepost_timeline::explain::Explanation;
 use rayon::prelude::*;
 
@@ -21,15 +22,18 @@ pub fn sale(seed: u64, backend: &str, lock: &str, rest: &str) -> Scenario {
     Scenario::from_toml("why", &file).expect("a scenario")
 }
 
-/// A part that begins with `!` must be missing.
-#[track_caller]
-pub fn says(sale: &Scenario, parts: &[&str]) {
-    let text = report::explain(sale, &sale.run(sale.seed).expect("it runs"));
-    for part in parts {
-        let (words, is_wanted) = part.strip_prefix('!').map_or((*part, true), |it| (it, false));
-        assert_eq!(in_one_line(&text).contains(words), is_wanted, "{part:?}:\n{text}");
-    }
+/// Compares the explanation of a scenario's own seed with its snapshot. The name of the test says what to look for in a
+/// changed one. The scenarios of `seeds/` have their snapshots in `tests/corpus`.
+macro_rules! assert_explanation {
+    ($scenario:expr) => {{
+        let scenario = &$scenario;
+        let outcome = fencepost_stories::outcome_of(scenario);
+        insta::with_settings!({ omit_expression => true }, {
+            insta::assert_snapshot!(report::explain(scenario, &outcome));
+        });
+    }};
 }
+pub(crate) use assert_explanation;
 
 /// Returns false if the run has no violation.
 fn fails_again_with_the_named_faults(sale: &Scenario, outcome: &Outcome) -> bool {
@@ -74,74 +78,37 @@ fn fails_again_with_the_named_faults(sale: &Scenario, outcome: &Outcome) -> bool
 
 #[test]
 fn a_failure_comes_back_with_only_the_faults_that_why_names_and_those_called_timing() {
-    for (sale, seed) in systems().iter().zip([25, 3, 11, 32]) {
-        assert!(
-            fails_again_with_the_named_faults(sale, &sale.run(seed).unwrap()),
-            "{}",
-            sale.title
-        );
-    }
-}
-
-#[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
-fn so_does_each_failure_of_many_seeds() {
     for sale in systems() {
         let comes_back =
             |seed: &u64| fails_again_with_the_named_faults(&sale, &sale.run(*seed).unwrap());
-        let checked = (0..200).into_par_iter().filter(comes_back).count();
+        let checked = seeds(60, 200).into_par_iter().filter(comes_back).count();
         println!("{}: {checked} failures", sale.title);
-        assert!(checked > 10, "{}", sale.title);
+        assert!(checked > scaled(1, 10), "{}", sale.title);
     }
 }
 
 #[test]
 fn why_names_the_fault_with_its_size() {
     let faults = r#"faults = [{ kind = "clock-jump", node = "redis", by = "3600s", when = { event = "acquired", after = "100ms" } }]"#;
-    says(
-        &sale(932_005, r#""redis""#, r#""redis-py", ttl = "30s""#, faults),
-        &[
-            "after only 101 ms of its 30 s, because a clock jump of 3600 s forward on redis",
-            "!INCR",
-            "lock redis-py 8.2.1 on",
-        ],
-    );
-    says(&of_corpus("redisson-paused-holder"), &["because buyer-1 paused for 40 s."]);
-    says(&of_corpus("sentinel-lost-lock"), &["led to the promotion of"]);
+    assert_explanation!(sale(932_005, r#""redis""#, r#""redis-py", ttl = "30s""#, faults));
     let faults = r#"faults = [{ kind = "power-loss", node = "buyer-1", for = "10ms", when = { event = "releasing", node = "buyer-1" } }]"#;
-    says(
-        &sale(0, r#""postgresql""#, r#""pg-advisory""#, faults),
-        &["A power loss of buyer-1 (down for 10 ms) left its connection half-open", "!nextval"],
-    );
+    assert_explanation!(sale(0, r#""postgresql""#, r#""pg-advisory""#, faults));
 }
 
 #[test]
 fn a_link_is_blamed_only_if_it_has_held_up_a_request() {
     let faults = r#"faults = [{ kind = "one-way-partition", from = ["holder"], for = "7s", when = { event = "stock-seen" } }]"#;
-    says(
-        &sale(0, r#""redis""#, r#""set-nx", ttl = "4s""#, faults),
-        &[
-            "because a one-way partition of 7 s held up the write from buyer-",
-            " to store.",
-            "!to redis.",
-        ],
-    );
+    assert_explanation!(sale(0, r#""redis""#, r#""set-nx", ttl = "4s""#, faults));
 }
 
 #[test]
 fn without_a_fault_why_names_the_design() {
     let shop = "shop = { stock = 20, buyers = 4 }";
-    says(
-        &sale(0, r#""memory", processes = 2"#, r#""jvm""#, shop),
-        &["Each process has its own mutex"],
-    );
+    assert_explanation!(sale(0, r#""memory", processes = 2"#, r#""jvm""#, shop));
     let shop = r#"shop = { stock = 20, buyers = 4, commit = "after-release" }"#;
-    says(&sale(0, r#""redis""#, r#""redisson""#, shop), &["The release comes before the commit"]);
+    assert_explanation!(sale(0, r#""redis""#, r#""redisson""#, shop));
     let shop = r#"shop = { stock = 1, buyers = 2, hold = "3s" }"#;
-    says(
-        &sale(0, r#""redis""#, r#""set-nx", ttl = "2s""#, shop),
-        &["the work took longer and no renewal was sent"],
-    );
+    assert_explanation!(sale(0, r#""redis""#, r#""set-nx", ttl = "2s""#, shop));
 }
 
 #[test]
@@ -150,16 +117,7 @@ fn a_fault_off_the_chain_only_shifts_the_timing_and_a_stale_write_shows_its_dama
   { kind = "clock-drift", node = "redis", at = "0s", ppm = -100000 },
   { kind = "hold-message", message = "write", from = "buyer-3", to = "store", for = "45s", when = { event = "stock-seen", node = "buyer-3" } },
 ]"#;
-    says(
-        &sale(929_008, r#""redis""#, r#""redis-py", ttl = "30s""#, faults),
-        &[
-            "runs too slow. (timing only)",
-            "The clock-drift at 0.000s only shifts the timing.",
-            "because a message delay of 44.6 s held up the write from buyer-3 to store.",
-            "twice. The stock goes from 986 to 992.",
-            "!comes back",
-        ],
-    );
+    assert_explanation!(sale(929_008, r#""redis""#, r#""redis-py", ttl = "30s""#, faults));
 }
 
 #[test]
@@ -178,13 +136,7 @@ faults = [
         r#""zookeeper", session_timeout = "30s""#,
         faults,
     );
-    let story = sale.story(&sale.run(sale.seed).unwrap());
-    assert!(
-        story.contains("buyer-3 crashes")
-            && story.contains("same item twice")
-            && !story.contains("forgotten"),
-        "{story}"
-    );
+    assert_explanation!(sale);
 }
 
 #[test]
@@ -195,14 +147,7 @@ faults = [
   { kind = "crash", node = "redis", for = "10ms", when = { event = "acquired", nth = 2 } },
 ]
 shop = { stock = 1, buyers = 2, hold = "2s" }"#;
-    let two = sale(0, r#""redis""#, r#""set-nx""#, faults);
-    let story = two.story(&two.run(0).unwrap());
-    let (_, first) = story.split_once("The lease of ").expect("an expiry");
-    assert!(
-        story.contains("has forgotten")
-            && !story.contains(&format!("forgotten the lock of {}", &first[..7])),
-        "{story}"
-    );
+    assert_explanation!(sale(0, r#""redis""#, r#""set-nx""#, faults));
 
     let faults = r#"duration = "60s"
 faults = [
@@ -212,15 +157,12 @@ faults = [
   { kind = "power-loss", node = "redis", for = "10ms", when = { event = "stock-seen", after = "2s" } },
   { kind = "clock-jump", node = "redis", by = "3600s", for = "2750ms", when = { event = "stock-seen", after = "5ms" } },
 ]"#;
-    says(
-        &sale(1_200_138, r#""redis", version = "redis-8.4""#, r#""redis-py", ttl = "5s""#, faults),
-        &[
-            "loads an old lock of buyer-3",
-            "came back from the disk of redis at 2.402s",
-            "!still has the lock",
-            "!token =",
-        ],
-    );
+    assert_explanation!(sale(
+        1_200_138,
+        r#""redis", version = "redis-8.4""#,
+        r#""redis-py", ttl = "5s""#,
+        faults
+    ));
 }
 
 #[test]
@@ -243,22 +185,10 @@ faults = [
   { kind = "failover", node = "sentinel-1", at = "15s" },
 ]"#;
     let missed = sale(0, r#""redis-sentinel""#, r#""redisson", try_for = "0s""#, rest);
-    says(
-        &missed,
-        &[
-            "starts a failover",
-            "Nobody gets the lock for 10",
-            "RLock.tryLock → READONLY",
-            "level holds",
-        ],
-    );
-    says(
-        &missed.but(|s| {
-            (s.faults[0].length, s.duration) =
-                (Some(Duration::from_secs(2)), Duration::from_secs(60))
-        }),
-        &["!Nobody"],
-    );
+    assert_explanation!(missed);
+    assert_explanation!(missed.but(|s| {
+        (s.faults[0].length, s.duration) = (Some(Duration::from_secs(2)), Duration::from_secs(60))
+    }));
 }
 
 #[test]
@@ -284,71 +214,45 @@ fn the_steps_of_a_stuck_lock_end_before_its_recovery() {
 faults = [{ kind = "partition", between = ["buyer-2"], and = ["postgres-1"], at = "1s", for = "60s" }]
 shop = { stock = 1000, buyers = 3, hold = "2s", rivals_after = "100ms" }"#;
     let sale = sale(0, r#""postgresql""#, r#""pg-advisory""#, faults);
-    says(
-        &sale,
-        &[
-            "stuck-lock",
-            "to buyer-2, which learned of it only at",
-            "A partition of 60 s held up the reply",
-        ],
-    );
+    assert_explanation!(sale);
 }
 
-/// Returns what `run` prints for a seed with at most so many random faults, in one line.
-fn of_random_faults(backend: &str, recipe: &str, most: u8, seed: u64) -> String {
+/// A sale with at most `most` random faults.
+fn of_random_faults(backend: &str, recipe: &str, most: u8, seed: u64) -> Scenario {
     let text = format!(
-        "title = 'random'\nduration = '150s'\nbackend.kind = '{backend}'\nlock.recipe = '{recipe}'\n\
+        "title = 'random'\nseed = {seed}\nduration = '150s'\nbackend.kind = '{backend}'\nlock.recipe = '{recipe}'\n\
          shop = {{ stock = 1000, buyers = 3, work = '100ms..1s' }}\n\
          random_faults = {{ focused = true, max = {most} }}"
     );
-    let scenario =
-        fencepost::scenario::Scenario::from_toml("random.toml", &text).expect("a scenario");
-    let text = fencepost::report::explain(&scenario, &scenario.run(seed).expect("it runs"));
-    Vec::from_iter(text.split_whitespace()).join(" ")
+    Scenario::from_toml("random.toml", &text).expect("a scenario")
 }
 
 #[test]
 fn a_silent_stall_is_explained_by_the_lock_that_the_server_kept() {
-    let text = of_random_faults("postgresql", "pg-advisory", 2, 5_038_008);
-    assert!(text.contains("to buyer-2, which called its release at 2.745s"), "{text}");
-    assert!(!text.contains("nobody held it"), "{text}");
+    assert_explanation!(of_random_faults("postgresql", "pg-advisory", 2, 5_038_008));
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_replica_with_the_key_of_an_earlier_turn_has_no_copy() {
-    let text = of_random_faults("redis-sentinel", "set-nx", 2, 5_014_000);
-    assert!(text.contains("before any replica has a copy"), "{text}");
-    assert!(!text.contains("after redis-2 has got a copy"), "{text}");
+    assert_explanation!(of_random_faults("redis-sentinel", "set-nx", 2, 5_014_000));
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_fault_is_named_with_the_request_that_it_held_up_longest() {
-    let text = of_random_faults("redis-sentinel", "set-nx", 1, 7_013_000);
-    assert!(text.contains("held up the read from buyer-3 to store"), "{text}");
+    assert_explanation!(of_random_faults("redis-sentinel", "set-nx", 1, 7_013_000));
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_delay_is_not_blamed_for_a_write_that_is_held_back_longer() {
-    let text = of_random_faults("zookeeper", "curator", 2, 7_026_006);
-    assert!(text.contains("a message delay of 81.3 s held up the write"), "{text}");
-    assert!(!text.contains("a network delay of 1 s held up the write"), "{text}");
+    assert_explanation!(of_random_faults("zookeeper", "curator", 2, 7_026_006));
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn only_the_operator_is_blamed_for_a_promotion_without_a_down_master() {
-    let text = of_random_faults("redis-sentinel", "redisson", 6, 9_020_007);
-    assert!(text.contains("a planned failover led to the promotion"), "{text}");
-    assert!(!text.contains("delay of 6 s led to the promotion"), "{text}");
+    assert_explanation!(of_random_faults("redis-sentinel", "redisson", 6, 9_020_007));
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_session_that_expires_after_the_release_is_not_blamed_for_a_late_write() {
-    let text = of_random_faults("zookeeper", "curator", 6, 9_028_002);
-    assert!(text.contains("held up the write from buyer-1"), "{text}");
-    assert!(!text.contains("lost its ephemeral znode"), "{text}");
+    assert_explanation!(of_random_faults("zookeeper", "curator", 6, 9_028_002));
 }

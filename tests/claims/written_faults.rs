@@ -2,7 +2,7 @@
 
 use fencepost::judge::ViolationKind::{Oversell, StuckLock, TwoHolders};
 use fencepost::prelude::*;
-use fencepost_stories::{seeds, systems};
+use fencepost_stories::systems;
 
 const SECOND: Duration = Duration::from_secs(1);
 
@@ -90,15 +90,14 @@ fn a_story_names_no_holder_without_its_grant() {
 fn each_system_survives_a_short_pause_after_the_read() {
     for sale in systems() {
         let pause = Fault::pause(Who::Holder).at(When::StockSeen).lasting(SECOND / 2);
-        sale.with_faults([pause]).sweep(seeds(1, 20)).must_never(Oversell);
+        sale.with_faults([pause]).sweep(0..20).must_never(Oversell);
     }
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_dead_holder_blocks_nobody_on_each_system() {
     for sale in systems() {
-        sale.with_faults([Fault::power_loss(Who::Holder)]).sweep(seeds(1, 5)).must_never(StuckLock);
+        sale.with_faults([Fault::power_loss(Who::Holder)]).sweep(0..5).must_never(StuckLock);
     }
 }
 

@@ -1,6 +1,6 @@
 //! Locks on an ensemble of ZooKeeper: what holds whatever goes wrong, what a hunt finds soon, and what it costs to
 //! watch the wrong node.
-//! `FENCEPOST_SEEDS=0..50000 .ci/long --test claims zookeeper::` is the long suite.
+//! `FENCEPOST_SEEDS=0..50000 cargo test --workspace --test claims zookeeper::` is the long suite.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -13,7 +13,8 @@ use fencepost_core::note::Note;
 use fencepost_core::shop::Fencing;
 use fencepost_faults::FaultKind::{ClockJump, DropConnection, Pause};
 use fencepost_faults::{Action, Fault, FaultKind, Start};
-use fencepost_stories::{ByTier as _, sale, seeds_from, with_stale_holder};
+use fencepost_scale::{first, seeds};
+use fencepost_stories::{sale, with_stale_holder};
 use fencepost_zookeeper::locks::curator::CuratorSettings;
 use fencepost_zookeeper::locks::zookeeper::{
     Leftover, OnDisconnect, Token, Watching, ZooKeeperLockSettings,
@@ -75,7 +76,7 @@ fn while_nothing_goes_wrong_every_sale_is_right() {
     for (servers, lock) in
         [(1, by_the_book()), (3, by_the_book()), (5, by_the_book()), (3, herd()), (3, curator())]
     {
-        sale(lock, ensemble(servers)).sweep_by_tier(40).must_hold(
+        sale(lock, ensemble(servers)).sweep(0..40).sample().must_hold(
             "a quiet sale is right",
             |outcome| match (outcome.verdict.violations.first(), outcome.verdict.books.sold) {
                 (None, 3) => Ok(()),
@@ -89,8 +90,10 @@ fn while_nothing_goes_wrong_every_sale_is_right() {
 #[test]
 fn the_transaction_of_the_holders_node_grows_with_every_grant_whatever_fails() {
     let sequence = zookeeper(|lock| lock.token = Token::Sequence);
-    for (servers, lock) in [(3, by_the_book()), (5, by_the_book()), (3, curator()), (3, sequence)] {
-        in_bad_times(lock, servers).sweep_by_tier(150).must_never(TokenRegression);
+    for (servers, lock) in
+        first(1, [(3, by_the_book()), (5, by_the_book()), (3, curator()), (3, sequence)])
+    {
+        in_bad_times(lock, servers).sweep(seeds(100, 150)).must_never(TokenRegression);
     }
 }
 
@@ -174,7 +177,7 @@ fn one_history(outcome: &Outcome) -> Result<(), String> {
 fn leaders_have_all_that_was_committed_and_an_epoch_has_one_of_them() {
     for servers in [3, 5] {
         let scenario = in_bad_times(by_the_book(), servers);
-        scenario.sweep_by_tier(200).must_hold("one history, one leader an epoch", one_history);
+        scenario.sweep(seeds(100, 200)).must_hold("one history, one leader an epoch", one_history);
     }
 }
 
@@ -182,9 +185,9 @@ fn leaders_have_all_that_was_committed_and_an_epoch_has_one_of_them() {
 fn a_store_that_checks_transactions_in_reads_and_writes_never_oversells() {
     let herd = zookeeper(|lock| lock.watching = Watching::Parent);
     let careless = zookeeper(|lock| lock.on_disconnect = OnDisconnect::Ignores);
-    for lock in [by_the_book(), herd, careless, curator()] {
+    for lock in first(1, [by_the_book(), herd, careless, curator()]) {
         let fenced = in_bad_times(lock, 3).but(|s| s.shop.fencing = Fencing::ReadsAndWrites);
-        with_stale_holder(fenced).sweep_by_tier(150).must_never(Oversell);
+        with_stale_holder(fenced).sweep(seeds(100, 150)).must_never(Oversell);
     }
 }
 
@@ -324,14 +327,14 @@ fn once_all_is_healed_the_lock_can_be_taken() {
         s.duration = Duration::from_secs(300);
         s.shop.buyer.browse = (Duration::from_millis(200), Duration::from_secs(1));
     });
-    patient.sweep_by_tier(60).must_never(StuckLock);
+    patient.sweep(0..60).sample().must_never(StuckLock);
 }
 
 #[test]
 fn a_hunt_finds_the_paused_holder_who_oversells_within_500_seeds() {
     let pauses = in_bad_times(by_the_book(), 3).but(only(&[Pause]));
-    pauses.clone().sweep(seeds_from(13, 500)).must_find(Oversell);
-    pauses.sweep(seeds_from(13, 500)).must_find(TwoHolders);
+    pauses.clone().sweep(0..500).must_find(Oversell);
+    pauses.sweep(0..500).must_find(TwoHolders);
 }
 
 /// Sessions are counted by the monotonic clock.
@@ -348,7 +351,7 @@ fn no_servers_wall_clock_makes_two_holders() {
                 s.random_faults = None;
                 s.faults = vec![jump];
             });
-            jumps.sweep_by_tier(20).must_hold("nothing is wrong", |outcome| {
+            jumps.sweep(0..20).sample().must_hold("nothing is wrong", |outcome| {
                 match outcome.verdict.violations.first() {
                     None => Ok(()),
                     Some(violation) => Err(violation.detail.clone()),
@@ -356,10 +359,7 @@ fn no_servers_wall_clock_makes_two_holders() {
             });
         }
     }
-    in_bad_times(by_the_book(), 3)
-        .but(only(&[ClockJump]))
-        .sweep_by_tier(100)
-        .must_never(TwoHolders);
+    in_bad_times(by_the_book(), 3).but(only(&[ClockJump])).sweep(0..100).must_never(TwoHolders);
 }
 
 /// Ten buyers of whom all wake up, or one, when a lock is given back.

@@ -7,20 +7,19 @@ mod sentinel;
 mod zookeeper;
 
 use fencepost::prelude::*;
-use fencepost_stories::{seeds, with_moments_by_tier};
+use fencepost_scale::seeds;
 
 const SECOND: Duration = Duration::from_secs(1);
 
 /// Checks that the lock never has two holders, and that the shop sells each piece once.
 #[track_caller]
 fn survives(sale: Scenario) {
-    with_moments_by_tier(sale).sweep(seeds(2, 100)).must_hold(
-        "one holder, and right books",
-        |run| match (run.verdict.max_holders, run.oversold()) {
+    sale.sweep(0..100).must_hold("one holder, and right books", |run| {
+        match (run.verdict.max_holders, run.oversold()) {
             (1, 0) => Ok(()),
             (holders, oversold) => Err(format!("{holders} holders, {oversold} oversold")),
-        },
-    );
+        }
+    });
 }
 
 /// Checks that two holders oversell, and that the store refuses one of them if it checks this token. Returns both stories.

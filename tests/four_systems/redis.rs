@@ -40,7 +40,7 @@ fn a_restart_oversells() {
 #[test]
 fn a_crash_between_setnx_and_expire_blocks_all_clients() {
     let sale = Scenario::redis().with_faults([Fault::restart(Who::Holder).at(When::KeySet)]);
-    sale.clone().sweep(seeds(1, 20)).must_never(ViolationKind::StuckLock);
+    sale.clone().sweep(0..20).must_never(ViolationKind::StuckLock);
     let two_steps =
         sale.but(|s| s.lock = Recipe::SetnxExpire(Default::default())).with_lease(4 * SECOND);
     insta::assert_snapshot!(two_steps.sweep(0..1).must_find(ViolationKind::StuckLock).story());
@@ -49,5 +49,5 @@ fn a_crash_between_setnx_and_expire_blocks_all_clients() {
 #[test]
 fn the_stores_token_cures_random_faults() {
     let sale = Scenario::redis().with_token(TokenFrom::Store);
-    sale.sweep(seeds(8, 300)).sample().must_never(ViolationKind::Oversell);
+    sale.sweep(seeds(100, 300)).must_never(ViolationKind::Oversell);
 }

@@ -52,5 +52,5 @@ fn a_clock_step_under_a_bare_majority_oversells() {
 #[test]
 fn the_stores_token_cures_random_faults() {
     let sale = Scenario::redlock().with_token(TokenFrom::Store);
-    sale.sweep(seeds(8, 300)).sample().must_never(ViolationKind::Oversell);
+    sale.sweep(seeds(100, 300)).must_never(ViolationKind::Oversell);
 }

@@ -43,10 +43,7 @@ fn waits_for_a_replica(sale: &mut Scenario) {
 /// The client gets no reply to `WAIT 1`, so it does not use the lock. It asks the new master.
 #[test]
 fn wait_survives_that_death() {
-    master_dies()
-        .but(waits_for_a_replica)
-        .sweep(seeds(1, 20))
-        .must_never(ViolationKind::TwoHolders);
+    master_dies().but(waits_for_a_replica).sweep(0..20).must_never(ViolationKind::TwoHolders);
 }
 
 /// `WAIT 1` counts any replica, also one that the Sentinels cannot reach.
@@ -88,5 +85,5 @@ fn a_planned_failover_oversells() {
 #[test]
 fn the_stores_token_cures_random_faults() {
     let sale = Scenario::sentinel().with_token(TokenFrom::Store);
-    sale.sweep(seeds(8, 300)).sample().must_never(ViolationKind::Oversell);
+    sale.sweep(seeds(100, 300)).must_never(ViolationKind::Oversell);
 }

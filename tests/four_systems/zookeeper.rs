@@ -45,5 +45,5 @@ fn a_slow_restart_of_two_servers_oversells() {
 #[test]
 fn the_stores_token_cures_random_faults() {
     let sale = Scenario::zookeeper().with_token(TokenFrom::Store);
-    sale.sweep(seeds(8, 300)).sample().must_never(ViolationKind::Oversell);
+    sale.sweep(seeds(100, 300)).must_never(ViolationKind::Oversell);
 }

@@ -41,7 +41,7 @@ impl OwnLock for Naive {
     }
 }
 
-#[ignore = "it fails, as the guide says"]
+#[should_panic = "The smallest run that fails in the same way"]
 #[test]
 fn my_lock_keeps_the_books() {
     let lock = own::recipe("lock:stock", async |node| Naive(node)).lease(Duration::from_secs(4));
@@ -59,7 +59,7 @@ fn blocks(language: &str) -> Vec<String> {
 /// Runs the claim as cargo would, with these variables and no other of a test runner's.
 fn claim(variables: &[(&str, &str)]) -> Output {
     let mut command = Command::new(std::env::current_exe().unwrap());
-    command.args(["--exact", "my_lock_keeps_the_books", "--ignored", "--nocapture"]);
+    command.args(["--exact", "my_lock_keeps_the_books", "--nocapture"]);
     for (name, _) in std::env::vars() {
         // The guide has the cfg in a file: a variable would be part of the replay command.
         if ["NEXTEST", "FENCEPOST", "MADSIM"].iter().any(|start| name.starts_with(start))
@@ -92,14 +92,12 @@ fn the_code_in_the_guide_is_the_code_that_is_run() {
 fn the_claim_of_the_third_step_fails_and_says_what_the_guide_says() {
     let output = claim(&[]);
     let said = said(&output);
-    assert!(!output.status.success(), "{said}");
-    assert!(said.contains("The smallest run that fails in the same way"), "{said}");
+    assert!(output.status.success(), "it should have panicked: {said}");
     let [promised] = &blocks("text")[..] else { panic!("one block of text") };
     for promised in promised.lines() {
         let (what, promised) = promised.split_once(": ").unwrap();
         let found = said.lines().find_map(|said| said.strip_prefix(&format!("{what}: "))).unwrap();
-        // Here the test is one of those that are passed over, and the target folder may be called otherwise.
-        let found = found.replace(" --include-ignored", "");
+        // The target folder may have another name.
         let end = promised.strip_prefix("target/").unwrap_or(promised);
         assert!(found.ends_with(end), "{found}\nin the guide: {promised}");
         if what == "look at" {

@@ -305,6 +305,25 @@ fn runs_that_differ_name_the_usual_causes() {
     is_no_pass(sale.with_faults([]), "a `static`");
 }
 
+/// A sweep begins with two runs of its first seed. Only the run after them has a ticket too many.
+#[test]
+fn a_failure_that_does_not_replay_is_not_blamed_on_its_seed() {
+    static RUNS: AtomicU64 = AtomicU64::new(0);
+    let sale = on_one_redis().with_setup(async |node: Node| {
+        let surplus = usize::from(RUNS.fetch_add(1, Ordering::Relaxed) == 2);
+        Ok(ONE(&node).set("tickets", TICKETS + surplus).await?)
+    });
+    is_no_pass(sale.with_faults([]), "cannot be replayed");
+}
+
+#[test]
+fn random_faults_that_pass_are_aimed_at_a_write_that_no_replica_has() {
+    let found = on_sentinel().under(&[FaultKind::PowerLoss], 1).sweep(0..2).must_find("books");
+    let file = found.scenario.to_toml();
+    assert!(found.scenario.random_faults.is_none(), "{file}");
+    assert!(file.contains("unreplicated-deduction"), "{file}");
+}
+
 #[test]
 fn the_guide_shows_the_first_mistake() {
     let (_, section) =
@@ -356,7 +375,7 @@ fn a_pause_that_meets_nothing_has_no_waking() {
     let pause = Fault::pause(Who::Node("client-4")).at(When::Start).after(2 * SECOND);
     let sale = sale.with_faults([pause.lasting(SECOND)]);
     let text = report::explain(&sale, &sale.run(0).unwrap());
-    assert!(!text.contains("stops for") && !text.contains("wakes up"), "{text}");
+    insta::assert_snapshot!(text);
 }
 
 #[test]

@@ -55,7 +55,6 @@ fn nothing_goes() -> Invariant {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_breach_is_written_and_drawn_by_its_name() {
     let watched = Scenario::default().but(|s| s.invariants.push(nothing_goes()));
     let outcome = watched.run(1).unwrap();

@@ -91,7 +91,6 @@ fn once_each() -> Invariant {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn an_invariant_is_found_and_refuted_by_itself_or_by_its_name_and_shrunk() {
     let watched = |stock| {
         race().but(|s| {

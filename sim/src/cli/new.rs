@@ -117,13 +117,14 @@ pub fn read_backend(name: &str) -> Result<Backend, String> {
 
 #[cfg(test)]
 mod tests {
+    use fencepost_scale::scaled;
+
     use super::*;
     use fencepost_explore::hunt::Hunt;
     use fencepost_scenario::scenario::Scenario;
     use fencepost_world::judge::ViolationKind::TwoHolders;
 
     #[test]
-    #[cfg_attr(not(long_tests), ignore = "second tier")]
     fn every_lock_on_every_backend_that_fits_gives_a_scenario_that_runs() {
         for recipe in Recipe::list() {
             let none = if recipe.is_lock() { None } else { Some(None) };
@@ -132,14 +133,13 @@ mod tests {
                 let text = first(recipe, backend.as_ref(), "first.toml");
                 let scenario = Scenario::from_toml("first.toml", &text).unwrap();
                 assert_eq!(scenario.lock, *recipe, "the defaults are the lock's own");
-                let report = Hunt::new(scenario, 0..5).run().unwrap();
-                assert_eq!((report.seeds, report.failed_seeds), (5, 0), "{text}");
+                let report = Hunt::new(scenario, 0..scaled(1, 5)).run().unwrap();
+                assert_eq!((report.seeds, report.failed_seeds), (scaled(1, 5), 0), "{text}");
             }
         }
     }
 
     #[test]
-    #[cfg_attr(not(long_tests), ignore = "second tier")]
     fn a_first_scenario_finds_what_is_wrong_with_its_lock() {
         let (lock, redis) = (Recipe::named("set-nx").unwrap(), Backend::named("redis"));
         let text = first(&lock, redis.as_ref(), "first.toml");

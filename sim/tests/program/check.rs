@@ -26,7 +26,6 @@ fn the_run_behind_a_case_is_a_file_that_fails_in_the_same_way() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_exit_code_follows_the_level_that_the_user_accepts() {
     let code = |more: &[&str]| {
         fencepost(
@@ -46,15 +45,15 @@ fn the_exit_code_follows_the_level_that_the_user_accepts() {
         .code()
     };
     let fenced = "--set=shop.fencing=reads-and-writes";
-    assert_eq!(code(&["--accept", "overlaps"]), Some(1));
-    assert_eq!(code(&[fenced]), Some(1));
-    assert_eq!(code(&[fenced, "--accept", "overlaps"]), Some(0));
+    let limits = "--assume=pause=8s,cut=0s,clock=0s,late-write=0s,outages=never,all-limits=never";
+    assert_eq!(code(&[limits, "--accept", "overlaps"]), Some(1));
+    assert_eq!(code(&[limits, fenced]), Some(1));
+    assert_eq!(code(&[limits, fenced, "--accept", "overlaps"]), Some(0));
     assert_eq!(code(&["--set", "limits.events=10"]), Some(4));
     assert_eq!(code(&["--assume", "pause=4"]), Some(2));
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn json_has_the_new_keys_beside_the_released_ones_and_the_page_has_bars() {
     let ask = ["check", "symfony/lock", "--set", "ttl=10", "--set", "work=2s", "--seeds", "3"];
     let report = json(&fencepost(&[&ask[..], &["--format", "json"]].concat()));
@@ -98,7 +97,6 @@ fn json_has_the_new_keys_beside_the_released_ones_and_the_page_has_bars() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_group_that_loses_data_comes_before_the_answer() {
     let mut check = command(&["check", "redisson", "--jobs", "1"]);
     let mut child = check.stdout(Stdio::null()).stderr(Stdio::piped()).spawn().unwrap();
@@ -148,7 +146,6 @@ fn options_that_would_do_nothing_are_refused() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_check_without_any_run_says_why_it_has_none() {
     let done = line("check redis-py --set work=1d --run no-fault");
     assert!(stderr(&done).contains("no run to show"), "{}", stderr(&done));
@@ -156,9 +153,10 @@ fn a_check_without_any_run_says_why_it_has_none() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_page_of_a_check_has_the_commands_of_its_text() {
-    let done = fencepost(&[&BROKEN[..], &["--format", "html", "--seeds", "1"]].concat());
+    let done = fencepost(
+        &[&BROKEN[..], &["--format", "html", "--seeds", "1", "--assume", "everyday"]].concat(),
+    );
     let page = stdout(&done);
     assert!(page.contains("--set work=2s") && page.contains("--run no-fault</pre>"), "{page}");
 }

@@ -231,7 +231,6 @@ fn unknown_arguments_exit_with_2() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn demo_lists_the_lessons_and_tells_each() {
     let list = fencepost(&["demo"]);
     assert_eq!(list.status.code(), Some(0));
@@ -251,7 +250,6 @@ fn demo_lists_the_lessons_and_tells_each() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_lessons_are_written_as_a_site_whose_links_and_commands_lead_somewhere() {
     let folder = folder("cli/site").join("pages");
     let written = fencepost(&["demo", "--out", path(&folder)]);
@@ -295,7 +293,6 @@ fn the_first_lesson_fits_80_lines_and_full_prints_the_rest() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn demo_tells_each_step_of_the_lab_and_only_full_has_the_log_of_the_servers() {
     use fencepost_report::html::drawing::Picture;
 
@@ -350,7 +347,6 @@ fn one_lesson_alone_can_be_written() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_run_is_written_as_a_page_with_the_command_that_replays_it() {
     let page = fencepost(&["run", "seeds/basics/race.toml", "--format", "html"]);
     assert_eq!(page.status.code(), Some(0), "{}", stderr(&page));

@@ -14,7 +14,6 @@ fn compare(more: &[&str]) -> Output {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn any_number_of_jobs_prints_the_same_and_violations_are_no_failure() {
     let table =
         |jobs| compare(&["--seeds", "2", "--rows", "set-nx", "--format", "json", "--jobs", jobs]);
@@ -31,7 +30,6 @@ fn any_number_of_jobs_prints_the_same_and_violations_are_no_failure() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_command_that_a_cell_names_shows_its_violation() {
     let report = json(&compare(&["--seeds", "3..9", "--rows", "set-nx", "--format", "json"]));
     let cells = report["rows"][0]["cells"].as_array().expect("cells");
@@ -74,7 +72,6 @@ fn a_cell_is_written_as_a_scenario_that_hunts_take() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn pages_are_for_people_and_for_browsers() {
     let folder = folder("compare/pages");
     let file = folder.join("compare.html");

@@ -9,7 +9,6 @@ fn exhaust(name: &str, more: &[&str]) -> Output {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn every_placement_of_one_fault_is_run_and_the_first_that_violates_is_named() {
     let output = exhaust("basics/paused-holder.toml", &["--format", "json"]);
     let report = json(&output);
@@ -26,7 +25,6 @@ fn every_placement_of_one_fault_is_run_and_the_first_that_violates_is_named() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn what_stands_every_single_fault_says_within_which_bound() {
     let output = exhaust("basics/conditional-update.toml", &[]);
     let page = stdout(&output);
@@ -53,7 +51,6 @@ fn without_faults_there_is_one_placement() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_second_call_goes_on_where_the_first_was_ended_and_another_one_does_not() {
     let folder = folder("exhaust");
     let out = path(&folder);
@@ -73,7 +70,6 @@ fn a_second_call_goes_on_where_the_first_was_ended_and_another_one_does_not() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn kinds_and_moments_can_be_left_out() {
     let all = json(&exhaust("basics/conditional-update.toml", &["--format", "json"]));
     let few = ["--format", "json", "--kinds", "pause,crash", "--at-changes"];

@@ -5,6 +5,7 @@ use std::process::{Command, Output, Stdio};
 use std::time::{Duration, Instant};
 use std::{env, fs, thread};
 
+use fencepost_scale::is_nightly;
 use fencepost_test::Gate;
 use rustix::process::{Pid, Signal, kill_process};
 
@@ -46,7 +47,6 @@ fn users_test(name: String, limits: String) {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_gate_tells_its_failure_at_once_leaves_no_file_and_keeps_its_plans_within_its_limits() {
     let name = thread::current().name().expect("a test").to_owned();
     if let Ok(limits) = env::var(LIMITS) {
@@ -98,7 +98,6 @@ fn as_user(variable: (&str, &str)) -> (String, bool) {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_gate_passes_only_if_its_verify_reads_the_data_or_it_has_seen_the_holders() {
     const VERIFY: &str = "VERIFY_OF_GATE";
     if let Ok(verify) = env::var(VERIFY) {
@@ -122,7 +121,6 @@ fn a_gate_passes_only_if_its_verify_reads_the_data_or_it_has_seen_the_holders() 
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_gate_on_sentinel_has_a_failover_unless_it_names_its_faults() {
     const FAULTS: &str = "FAULTS_OF_GATE";
     if let Ok(faults) = env::var(FAULTS) {
@@ -142,12 +140,13 @@ fn a_gate_on_sentinel_has_a_failover_unless_it_names_its_faults() {
     }
     let (text, has_passed) = as_user((FAULTS, "default"));
     assert!(!has_passed && text.contains("level loses-data") && text.contains("master"), "{text}");
-    let (text, has_passed) = as_user((FAULTS, "holder-killed"));
-    assert!(has_passed, "{text}");
+    if is_nightly() {
+        let (text, has_passed) = as_user((FAULTS, "holder-killed"));
+        assert!(has_passed, "{text}");
+    }
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_gate_has_the_long_faults_of_a_plain_try_unless_it_narrows_them() {
     const LIMITS: &str = "LIMITS_OF_PLAIN_GATE";
     if let Ok(limits) = env::var(LIMITS) {

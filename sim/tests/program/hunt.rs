@@ -78,7 +78,6 @@ fn the_exit_code_is_about_the_hunt_as_a_whole() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn any_number_of_jobs_gives_the_same_and_stops_at_the_same_seed() {
     let without_pace = |more: &[&str]| {
         let file = seed("hunts/single-redis.toml");
@@ -102,7 +101,6 @@ fn any_number_of_jobs_gives_the_same_and_stops_at_the_same_seed() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_commands_in_the_text_replay_what_was_found() {
     let output = hunt(&seed("hunts/single-redis.toml"), &["--seeds", "0..200"]);
     let text = stdout(&output);
@@ -167,7 +165,6 @@ fn bad_input_exits_with_2_and_says_what_is_accepted() {
 
 #[cfg(unix)]
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn stories_are_told_when_they_are_asked_for() {
     let scenario = seed("hunts/single-redis.toml");
     let asked = ["--seeds", "0..120", "--causes=2"];
@@ -191,7 +188,6 @@ fn stories_are_told_when_they_are_asked_for() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn an_interrupted_hunt_prints_what_there_is() {
     let race = seed("basics/race.toml");
     let endless = ["hunt", path(&race), "--seeds", "0..1000000000", "--format", "json"];

@@ -20,7 +20,6 @@ fn result(output: &Output) -> (String, i32) {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_run_and_a_hunt_have_the_level_of_their_worst_violation() {
     let calm = "paused-holder --set faults.1.for=1s --set expect.violations=[]";
     let stuck = "setnx-expire-crash";
@@ -70,7 +69,6 @@ fn lost_data_is_red_even_if_it_is_expected_and_an_overlap_is_amber() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn what_could_not_have_shown_a_failure_is_not_judged_and_exits_with_4() {
     let clean = "paused-holder --set expect.violations=[] --set";
     let delay = r#"faults=[{kind="delay",between=["store"],by="1ms",at="0s"}]"#;
@@ -103,7 +101,11 @@ fn a_hunt_accepts_overlaps_and_nothing_worse() {
     let hunt = |scenario: &str| line(&format!("hunt {scenario} --seeds 4 --accept overlaps"));
     let accepted = hunt(FENCED);
     assert_eq!(accepted.status.code(), Some(0));
-    assert!(!stdout(&accepted).contains("but expected"), "{}", stdout(&accepted));
+    let refused = line("hunt paused-holder --seeds 4 --set faults.1.for=1s");
+    assert_eq!(
+        [&accepted, &refused].map(|run| stdout(run).contains("but expected")),
+        [false, true]
+    );
     assert_eq!(hunt("paused-holder --set expect.violations=[]").status.code(), Some(1));
     // The file expects the lost data.
     assert_eq!(line("hunt paused-holder --seeds 4").status.code(), Some(0));
@@ -241,7 +243,6 @@ fn a_claim_about_tokens_judges_them() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn failures_from_public_reports_show_what_their_files_expect() {
     let names = [
         "curator-1121-old-session-node",

@@ -15,7 +15,6 @@ fn run(scenario: &str, arguments: &[&str]) -> Output {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_curve_of_a_hunts_finding_leaps_where_its_fault_strikes() {
     let arguments = ["--seed", "13", "--continuations", "40", "--format", "json"];
     let output = likelihood("hunts/single-redis.toml", &arguments);
@@ -39,7 +38,6 @@ fn the_curve_of_a_hunts_finding_leaps_where_its_fault_strikes() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_futures_of_a_point_can_be_run() {
     let scenario = "hunts/single-redis.toml";
     let arguments = ["--seed", "13", "--points", "8", "--continuations", "10", "--format", "json"];

@@ -55,7 +55,6 @@ fn independent_servers_have_no_master() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn its_death_during_a_long_task_gives_two_holders() {
     let run = json(&with_file("run FILE --format json", &input("master-dies")));
     assert_eq!([&run["faults"][0]["target"], &run["level"]], ["redis-2", "loses-data"]);

@@ -21,7 +21,6 @@ fn limited(command: &str) -> Output {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_run_without_memory_ends_with_an_error_that_says_what_helps() {
     let output = limited("run");
     assert_eq!(output.status.code(), Some(2), "{}", stderr(&output));
@@ -31,7 +30,6 @@ fn a_run_without_memory_ends_with_an_error_that_says_what_helps() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_hunt_without_memory_ends_too_and_names_the_seed() {
     let output = limited("hunt");
     assert_eq!(output.status.code(), Some(2), "{}", stderr(&output));

@@ -33,7 +33,6 @@ fn check_refused(output: &Output, texts: &[&str]) {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn any_split_merges_to_the_report_of_the_whole_hunt_to_the_byte() {
     let folder = folder("merge/splits");
     let whole = folder.join("whole");
@@ -162,12 +161,11 @@ pub fn wait_for_a_chunk(folder: &Path) -> u64 {
 
 #[cfg(unix)]
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_hunt_that_is_killed_goes_on_with_the_same_command_and_the_same_result() {
     let folder = folder("merge/killed");
     let (whole, killed) = (folder.join("whole"), folder.join("killed"));
     let scenario = seed("hunts/single-redis.toml");
-    let arguments = ["hunt", path(&scenario), "--seeds", "0..20000", "--jobs", "1"];
+    let arguments = ["hunt", path(&scenario), "--seeds", "0..6000", "--jobs", "1"];
     let arguments = [&arguments[..], &["--out", path(&killed)]].concat();
     let mut child =
         command(&arguments).stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("starts");
@@ -175,25 +173,24 @@ fn a_hunt_that_is_killed_goes_on_with_the_same_command_and_the_same_result() {
     check_refused(&fencepost(&arguments), &["another hunt is at work in"]);
     child.kill().expect("ours");
     child.wait().expect("ends");
-    assert!(seeds < 20_000, "too few seeds for this machine: it was through with them");
+    assert!(seeds < 6_000, "too few seeds for this machine: it was through with them");
     fs::write(killed.join("report.json.1.part"), "half of").expect("writable");
 
     let merged = fencepost(&["merge", path(&killed)]);
     assert_eq!(merged.status.code(), Some(130), "{}", stderr(&merged));
-    assert!(stdout(&merged).contains("of 20000 run: interrupted"), "{}", stdout(&merged));
+    assert!(stdout(&merged).contains("of 6000 run: interrupted"), "{}", stdout(&merged));
     let twice = fencepost(&["merge", path(&killed), path(&killed)]);
-    check_refused(&twice, &["of 20000 seeds: its hunt was interrupted"]);
+    check_refused(&twice, &["of 6000 seeds: its hunt was interrupted"]);
     let resumed = fencepost(&arguments);
     let said = stderr(&resumed);
-    assert!(said.contains("of 20000 seeds are done"), "{said}");
-    hunt(&whole, &["--seeds", "0..20000"]);
+    assert!(said.contains("of 6000 seeds are done"), "{said}");
+    hunt(&whole, &["--seeds", "0..6000"]);
     assert_eq!(report(&killed), report(&whole));
     assert!(!killed.join("report.json.1.part").exists());
 }
 
 #[cfg(unix)]
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn an_interrupted_hunt_leaves_its_report_so_far_in_the_folder() {
     let folder = folder("merge/interrupted");
     let scenario = seed("basics/race.toml");

@@ -34,7 +34,6 @@ fn scenarios_are_listed_shown_written_and_run_by_name() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_group_is_listed_with_each_cure_below_its_failure() {
     let empty = folder("names/groups");
     let (_, all, _) = fencepost(&empty, &["scenarios"]);

@@ -1,4 +1,4 @@
-//! `fencepost new --program`. `.ci/run try-examples` runs such a program.
+//! `fencepost new --program`. `.ci/nightly try-examples` runs such a program.
 
 use std::fs;
 

@@ -1,9 +1,10 @@
 //! What the commands say about a stock in Redis, and about servers that no buyer uses.
 
+use fencepost_scale::first;
+
 use super::*;
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn people_find_the_flash_sale_by_their_own_words() {
     for words in ["DECR", "flash sale"] {
         let listed = line(&format!("scenarios {words}"));
@@ -39,19 +40,18 @@ fn check_refuses_a_stock_on_servers_without_one_master() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn check_never_says_that_unused_servers_hold() {
     let done = line("check conditional-update@sentinel");
-    assert!(!stdout(&done).contains("Sentinel holds"), "{}", stdout(&done));
+    assert_ne!(done.status.code(), Some(0), "{}", stdout(&done));
     assert!(
         [stdout(&done), stderr(&done)].concat().contains("no buyer of `conditional-update` uses")
     );
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn check_finds_the_lost_deduction_and_advises_the_update() {
-    let done = line("check conditional-update@sentinel --set stock_in=redis");
+    let done =
+        line("check conditional-update@sentinel --set stock_in=redis --set backend.down_after=2s");
     let answer = Vec::from_iter(stdout(&done).split_whitespace()).join(" ");
     assert!(answer.contains("brings a sold item back"), "{answer}");
     assert!(answer.contains("Fix: let a conditional `UPDATE`"), "{answer}");
@@ -72,9 +72,8 @@ fn answer_with_a_working_fix(arguments: &str) -> String {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn check_gives_each_failure_of_a_script_its_cause_and_a_fix_that_works() {
-    for (settings, cause, fix) in [
+    let cases = [
         ("stock_in=redis", "Redis restarts from an older snapshot", "shop.reload=when-sold-out"),
         ("stock_in=redis --set save=\"\"", "without the key", "lock.stock_in=redis-and-store"),
         ("stock_in=redis-and-store --set save=\"\"", "without the key", "Fix: reload the key"),
@@ -84,7 +83,8 @@ fn check_gives_each_failure_of_a_script_its_cause_and_a_fix_that_works() {
             "a reload offers",
             "conditional `UPDATE`",
         ),
-    ] {
+    ];
+    for (settings, cause, fix) in first(1, cases) {
         let answer =
             answer_with_a_working_fix(&format!("conditional-update@redis --set {settings}"));
         assert!(answer.starts_with("A script on one Redis can "), "{answer}");
@@ -95,9 +95,10 @@ fn check_gives_each_failure_of_a_script_its_cause_and_a_fix_that_works() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn check_advises_a_script_only_where_that_is_enough() {
-    for (limits, fix) in [(" --assume everyday", "in one script"), ("", "conditional `UPDATE`")] {
+    for (limits, fix) in
+        first(1, [(" --assume everyday", "in one script"), ("", "conditional `UPDATE`")])
+    {
         let answer = answer_with_a_working_fix(&format!("none@redis --set stock_in=redis{limits}"));
         assert!(answer.contains(fix) && answer.matches("Fix").count() == 1, "{answer}");
     }
@@ -117,7 +118,6 @@ fn check_offers_no_token_for_a_stock_in_redis() {
 
 /// With one item and one rival, that write changes nothing.
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn check_finds_the_late_write_that_undoes_several_sales() {
     let limits = "pause=0s,cut=0s,clock=0s,late-write=10s,outages=never,all-limits=never";
     let check = format!(

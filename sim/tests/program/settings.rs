@@ -180,7 +180,6 @@ fn closed_pipes_do_not_change_the_exit_code() {
 
 /// With a list in place of a set, the partition takes many minutes here.
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_run_with_a_thousand_buyers_reaches_its_limit() {
     let run = with_file("run FILE", &input("thousand-buyers"));
     assert!(stderr(&run).contains("the run reached limits.events"), "{}", stderr(&run));

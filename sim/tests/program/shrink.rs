@@ -7,7 +7,6 @@ use fencepost::scenario::Scenario;
 use super::{fencepost, folder, input, json, path, said, seed, with_file};
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_hunts_finding_becomes_a_scenario_that_fails_under_run() {
     let (hunted, file) =
         (seed("hunts/single-redis.toml"), folder("shrink/small").join("small.toml"));
@@ -43,7 +42,6 @@ fn a_hunts_finding_becomes_a_scenario_that_fails_under_run() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_page_says_what_is_left() {
     let hunted = seed("hunts/single-redis.toml");
     let page = fencepost(&["hunt", path(&hunted), "--seeds", "0..100", "--shrink"]);
@@ -85,7 +83,6 @@ fn the_file_fails_until_the_failure_is_fixed() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_file_judges_a_kind_that_only_an_expectation_asks_for() {
     let (tokens, longer) = (input("token-alarm-without-fencing"), "duration=100s");
     let expects = r#"expect.violations=["token-regression"]"#;

@@ -20,7 +20,6 @@ fn text(name: &str) -> String {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn scenarios_are_read_whole_and_run_as_they_did() {
     let digests = text("digests.txt");
     let digests: BTreeMap<&str, &str> =
@@ -41,49 +40,41 @@ fn scenarios_are_read_whole_and_run_as_they_did() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn scenarios_of_etcd_consul_and_mysql_run_as_they_did() {
     check_runs_of("001b6bb", 8);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn scenarios_with_the_keys_for_real_libraries_run_as_they_did() {
     check_runs_of("62e1a38", 9);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn scenarios_with_the_stores_token_run_as_they_did() {
     check_runs_of("f941427", 4);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn scenarios_of_the_class_run_as_they_did() {
     check_runs_of("faa252e", 3);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_partition_from_the_rest_runs_as_it_did() {
     check_runs_of("71d8e5e", 1);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn scenarios_with_a_version_column_or_an_unsafe_token_run_as_they_did() {
     check_runs_of("2e70023a", 7);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn scenarios_with_a_stock_in_redis_and_those_that_commands_have_written_run_as_they_did() {
     check_runs_of("f714c70e", 9);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn scenarios_with_a_reload_or_with_the_servers_own_names_run_as_they_did() {
     check_runs_of("0.2.0", 7);
 }

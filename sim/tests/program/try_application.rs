@@ -6,6 +6,8 @@ use std::process::{Command, Output};
 
 use serde_json::Value;
 
+use fencepost_scale::first;
+
 use super::try_program::{python_command, worker_path};
 use super::{FENCEPOST, folder, json, path, stderr, stdout};
 
@@ -76,11 +78,11 @@ fn setup_and_verify_have_the_redis_of_the_run_and_not_the_users() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_stock_in_redis_is_judged_directly_and_through_a_copy() {
-    for more in
-        ["--verify '$APP books'", "--verify '$APP books' --with redis", "--verify '$APP ask'"]
-    {
+    for more in first(
+        1,
+        ["--verify '$APP books'", "--verify '$APP books' --with redis", "--verify '$APP ask'"],
+    ) {
         let options = format!("{SERVICE} {more}");
         assert_sold(&json(&tried(&options, "$APP serve", &[])), "holds", "6 sold: right");
         let broken = json(&tried(&options, "$APP serve early", &[]));
@@ -90,7 +92,6 @@ fn a_stock_in_redis_is_judged_directly_and_through_a_copy() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_real_redis_shows_its_grants_and_their_lease() {
     let options =
         "--with redis --faults none --setup '$APP fill' --load '$APP buy' --verify true --full";
@@ -101,7 +102,6 @@ fn a_real_redis_shows_its_grants_and_their_lease() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn each_command_is_stopped_before_it_leaves_the_run_and_learns_what_the_model_lacks() {
     let (own, address) = own_server();
     for option in ["--setup", "--load", "--verify"] {
@@ -127,7 +127,6 @@ fn each_command_is_stopped_before_it_leaves_the_run_and_learns_what_the_model_la
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_run_in_real_time_names_the_server_of_the_user() {
     let (own, address) = own_server();
     let setup = format!("--setup 'bash -c \": > /dev/tcp/{}\"'", address.replace(':', "/"));
@@ -139,7 +138,6 @@ fn a_run_in_real_time_names_the_server_of_the_user() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn no_report_has_a_password() {
     let program = format!(
         "echo $LOGIN $DB_PASSWORD; $APP send SET url amqp://me:made-up-1@queue || exit; {HOLD}; : --password made-up-2"
@@ -157,7 +155,6 @@ fn no_report_has_a_password() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn an_application_finds_redis_at_its_usual_port_with_its_own_login() {
     let options = format!("{SERVICE} --verify '$APP books'");
     let has_ipv6 = TcpListener::bind("[::1]:0").is_ok();
@@ -169,7 +166,6 @@ fn an_application_finds_redis_at_its_usual_port_with_its_own_login() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_program_that_has_used_the_usual_port_does_not_go_on_in_real_time() {
     let setup = format!("ADDRESS=127.0.0.1:6379 $APP send PING && {NEEDS_REAL_TIME}");
     let said = error(&tried(&format!("--with redis --setup '{setup}'"), HOLD, &[]));
@@ -177,7 +173,6 @@ fn a_program_that_has_used_the_usual_port_does_not_go_on_in_real_time() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_run_that_falls_back_to_real_time_never_reaches_the_usual_port() {
     // A Redis of the developer gets no connection, even if this test fails.
     let redis = match TcpListener::bind("127.0.0.1:6379") {
@@ -210,7 +205,6 @@ fn a_run_that_falls_back_to_real_time_never_reaches_the_usual_port() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn setup_load_and_verify_have_the_shop_of_the_run() {
     let (own, address) = own_server();
     let variables = [("SHOP_URL", &*format!("http://{address}"))];
@@ -231,7 +225,6 @@ fn setup_load_and_verify_have_the_shop_of_the_run() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_advice_fits_the_options_that_are_given() {
     let socket = "python3 -Sc \"import socket; socket.socket(socket.AF_UNIX).connect(\\\"/no/.s.PGSQL.5432\\\")\"";
     for (options, program, advice) in [
@@ -250,7 +243,6 @@ fn a_verify_that_fails_before_it_reads_any_data_is_an_error() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_verify_that_asks_for_an_order_still_finds_lost_data() {
     let data = folder("asks-for-an-order");
     let variables = [("DATA", path(&data))];
@@ -267,14 +259,12 @@ fn a_verify_that_asks_for_an_order_still_finds_lost_data() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn very_many_requests_under_the_lock_lose_no_lease() {
     let options = "--faults none --repeat 1 --format json --time virtual --setup '$APP fill' --verify '$APP books'";
     assert_sold(&json(&tried(options, "$APP import", &[])), "holds", "2 sold: right");
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_refused_connection_is_named_with_the_option_that_serves_it() {
     // The port of a client has no listener, and no other test can take it.
     let (_own, address) = own_server();
@@ -295,7 +285,6 @@ fn a_refused_connection_is_named_with_the_option_that_serves_it() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn each_copy_listens_on_the_same_fixed_port_although_the_user_has_it() {
     let (own, address) = own_server();
     let port = address.trim_start_matches("127.0.0.1:");
@@ -310,7 +299,6 @@ fn each_copy_listens_on_the_same_fixed_port_although_the_user_has_it() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_worker_runs_beside_the_service_and_gets_faults() {
     let options = format!("{SERVICE} --repeat 1 --verify '$APP books' --worker '$APP work'");
     assert_sold(&json(&tried(&options, "$APP serve queues", &[])), "holds", "6 sold: right");
@@ -322,7 +310,6 @@ fn a_worker_runs_beside_the_service_and_gets_faults() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn verify_can_wait_for_a_slow_worker() {
     let options = format!(
         "{SERVICE} --verify 'sleep 30; $APP send GET sold | grep 6' --worker 'sleep 20; $APP work'"
@@ -333,7 +320,6 @@ fn verify_can_wait_for_a_slow_worker() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_timestamp_for_each_of_many_rows_takes_little_time() {
     let stamps =
         "import time; all = [time.time() for _ in range(30000)]; print(all[-1] - all[0] < 1)";
@@ -342,13 +328,14 @@ fn a_timestamp_for_each_of_many_rows_takes_little_time() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_report_of_a_service_with_its_data_in_redis_has_no_shop_and_no_old_data() {
     let options = "--faults none --load '$APP fill; $APP buy' --verify '$APP books'";
     let output = tried(options, "$APP serve", &[]);
     let text = stdout(&output);
     assert!(text.contains("6 sold: right"), "{text}");
-    assert!(!text.contains("10 items") && !text.contains("Without `--setup`"), "{text}");
+    let report = json(&tried(&format!("{options} --format json"), "$APP serve", &[]));
+    assert_eq!(report["warnings"], serde_json::json!([]));
+    assert!(!text.contains("10 items"), "{text}");
 }
 
 #[test]
@@ -374,7 +361,6 @@ fn a_value_is_taken_as_people_type_it_or_leads_to_the_right_one() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn verify_waits_until_a_cluster_has_recovered() {
     let options = "--on cluster --faults restart --repeat 1 --format json --verify 'redis-cli --raw -c -u ${REDIS_URLS%%,*} INCR a'";
     let program =
@@ -444,7 +430,6 @@ fn the_user_reads_of_a_server_before_a_run_in_real_time_connects_to_it() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_script_is_a_write_if_it_changes_a_key_whatever_it_returns() {
     for redis in ["", "--with redis"] {
         for (script, writes) in [
@@ -465,7 +450,6 @@ fn a_script_is_a_write_if_it_changes_a_key_whatever_it_returns() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn no_report_has_a_key_a_token_or_a_cookie_and_each_keeps_the_lock() {
     let program = "echo $STRIPE_KEY GET /?access_token=${M}2; $APP send SET session:${M}3 ${M}4; $APP send HGET user api_token; \
         $APP send SET sku-12345 1 NX PX 9000; echo key=sku-12345 fence token=41; echo fencepost: acquired; sleep 1";

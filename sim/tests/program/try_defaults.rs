@@ -4,6 +4,7 @@
 use std::fs;
 use std::path::Path;
 
+use fencepost_scale::{first, is_nightly};
 use serde_json::Value;
 
 use super::try_plans::{answer, tried};
@@ -57,14 +58,20 @@ fn rows(report: &Value) -> Vec<&str> {
 
 #[test]
 fn a_cache_an_idempotency_key_and_a_rate_limit_are_no_locks() {
-    for (before, after) in [
-        (
-            "client.command('EXISTS', 'price') or client.command('SET', 'price', 25, 'NX', 'EX', 300)",
-            "os.urandom(1)[0] % 3 or client.command('DEL', 'price')",
-        ),
-        ("client.command('SET', f'seen:{os.urandom(4).hex()}', 1, 'NX', 'EX', 300)", "pass"),
-        ("client.command('SET', 'rate', 0, 'NX', 'EX', 1); client.command('INCR', 'rate')", "pass"),
-    ] {
+    for (before, after) in first(
+        1,
+        [
+            (
+                "client.command('EXISTS', 'price') or client.command('SET', 'price', 25, 'NX', 'EX', 300)",
+                "os.urandom(1)[0] % 3 or client.command('DEL', 'price')",
+            ),
+            ("client.command('SET', f'seen:{os.urandom(4).hex()}', 1, 'NX', 'EX', 300)", "pass"),
+            (
+                "client.command('SET', 'rate', 0, 'NX', 'EX', 1); client.command('INCR', 'rate')",
+                "pass",
+            ),
+        ],
+    ) {
         for has_lines in [false, true] {
             let report = code("--faults none", &worker(before, after, has_lines));
             assert_eq!(report["level"], "holds", "{before}, {has_lines}: {report:#}");
@@ -129,7 +136,6 @@ fn a_server_whose_protocol_only_looks_like_redis_gets_its_verdict() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_plain_try_finds_a_watchdog_that_renews_for_a_hung_holder() {
     let text = "
 import threading
@@ -155,12 +161,13 @@ for _ in range(40):
     assert_eq!(report["collision"]["mistake"], "no-timeout", "{report:#}");
     assert_eq!(report["groups"][0]["level"], "holds", "{report:#}");
     assert_eq!(report["groups"][2]["level"], "gets-stuck", "{report:#}");
-    let report = own_program("hangs", &[orders], &text.replace("TIMEOUT", "5"));
-    assert_eq!(report["level"], "holds", "{report:#}");
+    if is_nightly() {
+        let report = own_program("hangs", &[orders], &text.replace("TIMEOUT", "5"));
+        assert_eq!(report["level"], "holds", "{report:#}");
+    }
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_plain_try_has_the_outages_of_its_servers() {
     // One script needs no lock, so only a lost write harms it.
     let lines = "while client.eval(\"if redis.call('INCR', KEYS[1]) <= 40 then return 1 end\", 1, 'sold'):\n \
@@ -184,12 +191,13 @@ fn a_plain_try_has_the_outages_of_its_servers() {
     let report = run(&[]);
     assert_eq!(report["level"], "loses-data", "{report:#}");
     assert_eq!(report["groups"][1]["level"], "loses-data", "{report:#}");
-    let report = run(&["--set=backend.persistence=aof-always"]);
-    assert_eq!(report["groups"][1]["level"], "holds", "{report:#}");
+    if is_nightly() {
+        let report = run(&["--set=backend.persistence=aof-always"]);
+        assert_eq!(report["groups"][1]["level"], "holds", "{report:#}");
+    }
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_split_brain_with_a_replica_on_each_side_defeats_wait() {
     let plan = folder("split-brain").join("plan.json");
     let tried = |options: &str| {
@@ -238,14 +246,16 @@ fn a_report_without_a_cause_shows_the_write_that_raised_the_stock_and_no_fix() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn no_lost_item_hides_a_surplus_and_a_warm_up_meets_its_rivals() {
-    for (feature, flaw, shown) in [
-        ("compensation", "gives-back-after-any-error", "INCR stock"),
-        ("compensation", "undoes-a-lost-deduction", "INCR stock"),
-        ("cancellation", "cancels-twice", "INCR stock"),
-        ("reload", "overwrites-at-start", "SET stock"),
-    ] {
+    for (feature, flaw, shown) in first(
+        1,
+        [
+            ("compensation", "gives-back-after-any-error", "INCR stock"),
+            ("compensation", "undoes-a-lost-deduction", "INCR stock"),
+            ("cancellation", "cancels-twice", "INCR stock"),
+            ("reload", "overwrites-at-start", "SET stock"),
+        ],
+    ) {
         let design = format!("feature={feature} stock=1000 work=60");
         let report = sale("--assume everyday", &format!("{design} flaw={flaw}"));
         assert_eq!(report["level"], "loses-data", "{flaw}: {report:#}");
@@ -256,9 +266,8 @@ fn no_lost_item_hides_a_surplus_and_a_warm_up_meets_its_rivals() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_reload_does_not_rest_on_the_read_of_an_earlier_sale() {
-    for flaw in ["overwrites-at-start", "drops-and-reloads"] {
+    for flaw in first(1, ["overwrites-at-start", "drops-and-reloads"]) {
         let design = format!("lock=lease loser=refused stock=1000 feature=reload flaw={flaw}");
         let report = sale("--assume everyday", &design);
         assert_eq!(report["level"], "loses-data", "{report:#}");
@@ -267,7 +276,6 @@ fn a_reload_does_not_rest_on_the_read_of_an_earlier_sale() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn no_later_reload_hides_a_surplus() {
     let report = sale("--assume everyday", "stock=1000 feature=reload flaw=drops-and-reloads");
     assert_eq!(report["level"], "loses-data", "{report:#}");
@@ -276,7 +284,6 @@ fn no_later_reload_hides_a_surplus() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_verify_that_asks_for_all_the_work_does_not_fail_by_an_end_after_a_refill() {
     let text = "
 if command == 'setup': client.command('SET', 'stock', 9); sys.exit()
@@ -291,7 +298,6 @@ client.command('SET', 'done', 1)";
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_data_in_a_file_tells_a_lock_that_only_expires_from_a_rate_limit() {
     let text = "
 db = sqlite3.connect('shop.db', isolation_level=None)
@@ -313,7 +319,6 @@ while items > 0:
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_pass_says_what_redis_has_kept_in_its_restarts() {
     let text = "
 if command == 'setup': SETUP; open('sales', 'w'); sys.exit()
@@ -326,12 +331,15 @@ for _ in range(20):
     except OSError: pass
     time.sleep(0.3)";
     let fills = "client.command('SET', 'price', 25)";
-    for (setup, setting, kind) in [
-        ("pass", "hz=10", "without persistence"),
-        (fills, "hz=10", "loads its last snapshot"),
-        (fills, "save=\"\"", "without persistence"),
-        (fills, "persistence=aof-always", "loads its append-only file"),
-    ] {
+    for (setup, setting, kind) in first(
+        2,
+        [
+            ("pass", "hz=10", "without persistence"),
+            (fills, "hz=10", "loads its last snapshot"),
+            (fills, "save=\"\"", "without persistence"),
+            (fills, "persistence=aof-always", "loads its append-only file"),
+        ],
+    ) {
         let setting = format!("--set=backend.{setting}");
         let options = ["--faults=restart", "--accept=overlaps", &setting];
         let report = own_program("kind-of-restart", &options, &text.replace("SETUP", setup));
@@ -357,7 +365,6 @@ fn a_report_of_a_stuck_queue_shows_the_first_znode_and_the_last_requests_of_its_
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_deploy_is_an_everyday_fault_after_which_a_lock_may_wait_for_its_lease() {
     let result = |options: &str, way: &str| {
         let report = answer(tried(&format!("{options} -- SELLER work {way}")).env("LEASE", "60"));
@@ -365,16 +372,17 @@ fn a_deploy_is_an_everyday_fault_after_which_a_lock_may_wait_for_its_lease() {
     };
     let released = ("loses-data".into(), "release-before-commit".into());
     assert_eq!(result("--assume everyday", "frees"), released);
-    assert_eq!(result("--assume everyday,holder-killed=never", "frees").0, "holds");
-    assert_eq!(result("--assume everyday", "").0, "holds");
-    assert_eq!(result("--assume everyday", "dies").0, "holds");
+    if is_nightly() {
+        assert_eq!(result("--assume everyday,holder-killed=never", "frees").0, "holds");
+        assert_eq!(result("--assume everyday", "").0, "holds");
+        assert_eq!(result("--assume everyday", "dies").0, "holds");
+    }
     assert_eq!(result("--faults sigterm", "dies").0, "gets-stuck");
     let stored = "--plan ../stored/plans-0.2.0/deploy.json";
     assert_eq!((result(stored, "frees"), result(stored, "").0), (released, "holds".into()));
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_deploy_also_hits_a_copy_that_waits_for_the_lock() {
     let report = answer(tried("--assume everyday -- SELLER work deletes").env("LEASE", "60"));
     assert_eq!(report["level"], "loses-data", "{report:#}");

@@ -54,7 +54,6 @@ fn a_plan_without_its_rounds_is_refused() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_plan_has_no_secret_or_address_of_a_path_and_still_replays() {
     let plan = folder("secret-in-plan").join("plan.json");
     let run = |options: String| {
@@ -131,7 +130,6 @@ fn no_format_has_a_login_that_was_sent_to_redis() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn no_format_has_a_login_that_was_sent_to_zookeeper() {
     let changes = [
         ("b\"/lock", "b\"/lock-of-a-customer-whose-name-is-ann@made-up.org"),

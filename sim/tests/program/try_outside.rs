@@ -152,7 +152,6 @@ fn assert_stopped(output: &Output, name: &str, peer: &str, has_fallen_back: bool
 const ROLES: [&str; 3] = ["--setup", "copy 1", "--verify"];
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "needs PostgreSQL and redis-server")]
 fn the_users_rows_stay_unless_the_user_asks_for_real_time() {
     let own = OwnServers::start("rows");
     for way in [None, Some("real-clock")] {
@@ -177,7 +176,6 @@ fn the_users_rows_stay_unless_the_user_asks_for_real_time() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_users_rows_stay_after_a_copy_has_spun() {
     OwnServers::start("spin").assert_safe(Some("spin"), "--setup", 0);
 }
@@ -234,7 +232,6 @@ fn a_program_reaches_its_own_sockets_and_the_servers_of_the_run_on_both_clocks()
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "needs redis-server")]
 fn a_program_reaches_a_real_redis_of_the_run_after_a_fallback() {
     assert_sells("real-redis", "$APP needs real-clock;", &["--with=redis-server"], "real");
 }

@@ -6,7 +6,6 @@ use super::try_plans::{answer, of_version_2, tried};
 use super::{folder, json, stderr};
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn sigterm_reaches_a_worker_and_not_its_shell() {
     for (way, level) in [("frees", "loses-data"), ("", "holds")] {
         let line = format!(
@@ -19,14 +18,12 @@ fn sigterm_reaches_a_worker_and_not_its_shell() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn early_hints_are_no_answer() {
     let report = answer(&mut tried("--faults holder-killed -- SELLER serve hints"));
     assert_eq!(report["level"], "holds", "{}", report["doubts"]);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn orders_over_a_websocket_are_not_judged_and_the_answer_says_so() {
     let report = answer(tried("--assume everyday -- SELLER serve early").env("FORM", "websocket"));
     assert_eq!(report["level"], "not-judged");
@@ -34,7 +31,6 @@ fn orders_over_a_websocket_are_not_judged_and_the_answer_says_so() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_pause_of_no_length_ends() {
     let plan = folder("empty-pause").join("plan.json");
     let text = fs::read_to_string(of_version_2("round-pause")).expect("a plan");

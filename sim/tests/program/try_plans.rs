@@ -52,7 +52,6 @@ fn read(plan: &Path) -> Value {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn each_form_of_a_released_plan_file_fails_with_its_own_faults() {
     let again = folder("plans-of-version-2").join("again.json");
     let faults = |file: &Path| {
@@ -83,7 +82,6 @@ fn each_form_of_a_released_plan_file_fails_with_its_own_faults() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn each_form_of_a_released_plan_file_passes_after_the_fix() {
     for (name, fixed) in [
         ("round-pause", "-- SELLER work"),
@@ -103,7 +101,6 @@ fn each_form_of_a_released_plan_file_passes_after_the_fix() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn stored_plans_fail_before_the_fix_and_not_after_it() {
     let stored = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/stored");
     for release in ["f714c70e", "0.2.0"] {
@@ -121,7 +118,6 @@ fn stored_plans_fail_before_the_fix_and_not_after_it() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn released_plans_with_late_messages_and_outages_still_show_their_failures() {
     let plans = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/stored/plans-71d8e5e");
     let worker = "-- WORKER work brief sleeps lease=9000";
@@ -142,7 +138,6 @@ fn released_plans_with_late_messages_and_outages_still_show_their_failures() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn released_plans_with_free_runs_tokens_and_znodes_keep_their_faults_and_results() {
     let plans = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/stored/plans-2e70023a");
     let again = folder("plans-2e70023a").join("again.json");
@@ -207,7 +202,6 @@ fn a_saved_plan_replays_its_failure_and_passes_after_the_fix() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_released_plan_and_its_new_form_fail_before_the_fix_and_pass_after_it() {
     let migrated = folder("released-plans").join("bug.json");
     for (name, program, level) in [
@@ -226,7 +220,6 @@ fn a_released_plan_and_its_new_form_fail_before_the_fix_and_pass_after_it() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_plan_file_finds_its_item_without_the_name() {
     let (old, new) = (stored("item.json"), folder("plan-of-item").join("bug.json"));
     let level = |file: &Path, variant| {

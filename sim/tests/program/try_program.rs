@@ -93,7 +93,6 @@ fn a_paused_holder_oversells(time: &str) {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_wait_for_a_paused_holder_is_no_violation() {
     let options = ["--max-wait", "4s", "--accept", "two-holders", "--faults", "pause"];
     let output = worker(&options, &["token", "lease=6000"]);
@@ -104,7 +103,6 @@ fn a_wait_for_a_paused_holder_is_no_violation() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_fault_that_shows_nothing_is_named() {
     for (options, own, reason) in [
         (
@@ -131,7 +129,6 @@ fn without_a_fault_nothing_is_wrong_though_copies_say_late_that_they_have_releas
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_program_that_never_releases_is_named() {
     let output =
         worker(&["--faults", "none", "--max-wait", "6s", "--limit", "20s", "--full"], &["keep"]);

@@ -80,7 +80,6 @@ fn a_failure_after_a_command_that_the_named_release_lacks_is_not_judged() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_refused_copy_that_extends_the_lease_of_a_dead_holder_has_no_grant() {
     let lines = "left = 1\nwhile left:\n while not client.command('SET', 'a', os.getpid(), 'NX', 'EX', 9):\n  \
         client.command('TTL', 'a') < 5 and client.command('EXPIRE', 'a', 9); time.sleep(1)\n \
@@ -90,7 +89,6 @@ fn a_refused_copy_that_extends_the_lease_of_a_dead_holder_has_no_grant() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_pass_says_that_a_copy_has_died_of_a_fault() {
     let report = code("--faults drop-connection", &ending_with("'DEL', 'a'"));
     assert_eq!(report["level"], "holds", "{report:#}");
@@ -110,11 +108,11 @@ fn the_gate_names_a_release_before_the_commit_in_its_first_lines() {
     {
         assert!(top.contains(words), "{words}: {text}");
     }
-    assert!(text.contains("outside of a hold") && !text.contains("The simulator shows"), "{text}");
+    assert!(text.contains("outside of a hold"), "{text}");
+    assert!(!text.contains("[[faults]]"), "the simulator has no such failure to offer: {text}");
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_plain_try_tells_a_missing_expiry_from_a_lease_that_a_pause_outlasts() {
     let broken = json(&mistake("--format json", &["no-expiry"]));
     assert_eq!(levels(&broken), ["gets-stuck", "not-judged", "holds"]);
@@ -125,7 +123,6 @@ fn a_plain_try_tells_a_missing_expiry_from_a_lease_that_a_pause_outlasts() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_case_of_check_runs_on_the_servers_that_the_user_sets_up() {
     let code = |options| mistake(options, &["no-expiry", "cured"]).status.code();
     assert_eq!(code("--faults server-killed"), Some(1));
@@ -134,7 +131,6 @@ fn a_case_of_check_runs_on_the_servers_that_the_user_sets_up() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn rivals_that_never_meet_by_themselves_come_at_the_fault() {
     let lines = "time.sleep(os.urandom(1)[0] / 20)\nmore = 1\nwhile more:\n if not client.command('EXISTS', 'a'):\n  \
         client.command('SET', 'a', 1, 'PX', 9000); print('fencepost: acquired'); more = sell(0.9)\n  \
@@ -179,7 +175,6 @@ fn the_lines_of_one_instant_keep_their_order_and_an_unseen_lock_is_not_judged() 
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_standby_may_wait_and_a_deposed_leader_starts_again() {
     let lines = "lock = client.lock('a', 3); lock.acquire(); print('fencepost: acquired')\n\
         renew = \"if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('PEXPIRE', KEYS[1], 3000) end\"\n\
@@ -192,14 +187,12 @@ fn a_standby_may_wait_and_a_deposed_leader_starts_again() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_last_holders_finish_work_that_outlasts_the_run() {
     let lines = "client.lock('a', 1).acquire(); print('fencepost: acquired'); sell(40); print('fencepost: released')";
     assert_eq!(code("--faults none", lines)["level"], "loses-data");
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_pause_outlasts_a_lease_that_no_server_shows() {
     let lines = "take = \"if tonumber(redis.call('GET', 'until') or 0) < ARGV[1] + 0 then redis.call('SET', 'until', ARGV[1] + 90) return 1 end\"\n\
         more = 1\nwhile more:\n while not client.eval(take, 1, 'a', int(time.time())): time.sleep(1)\n \
@@ -208,7 +201,6 @@ fn a_pause_outlasts_a_lease_that_no_server_shows() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_sleep_that_the_supervisor_does_not_know_leads_to_real_time() {
     // `io_setup`, and then `io_getevents` for 1 s.
     let lines = "from ctypes import *\ncall, context = CDLL(None).syscall, c_long()\ncall(206, 1, byref(context))\n\
@@ -228,7 +220,6 @@ fn thousands_of_clock_reads_take_only_milliseconds() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_cut_at_an_inner_renewal_loses_the_data_of_a_holder_that_stops_when_it_notices() {
     // TCP sends the second renewal again after 3 s if the cut outlasts 1.4 s. The work has ended by then.
     let lines = "import threading\n\
@@ -250,7 +241,6 @@ fn under_cuts(options: &str, limit: &str, lines: &str) -> Value {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_cut_hits_a_ping_for_which_the_holder_waits() {
     let lines = "while True:\n lock, asked = client.lock('a', 5), time.monotonic()\n \
         if not client.command('SET', 'a', lock.me, 'NX', 'PX', 5000) or time.monotonic() > asked + 1: time.sleep(0.1); continue\n \
@@ -260,7 +250,6 @@ fn a_cut_hits_a_ping_for_which_the_holder_waits() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_cut_hits_the_last_server_of_a_client_that_asks_them_in_turn() {
     let level = |valid_for| {
         let lines = format!(

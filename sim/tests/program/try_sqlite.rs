@@ -3,6 +3,7 @@
 use std::fs;
 use std::path::Path;
 
+use fencepost_scale::first;
 use serde_json::Value;
 
 use super::folder;
@@ -36,9 +37,8 @@ fn a_verify_passes_only_if_it_reads_a_table_of_sqlite_that_the_copies_wrote() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_correct_program_passes_whatever_it_uses_set_nx_for() {
-    for design in ["idempotency", "cache wal", "rate-limit"] {
+    for design in first(1, ["idempotency", "cache wal", "rate-limit"]) {
         let report = till("", design);
         assert_eq!(report["level"], "holds", "{design}: {report:#}");
         assert_eq!(report["warnings"].to_string(), "[]");
@@ -46,14 +46,16 @@ fn a_correct_program_passes_whatever_it_uses_set_nx_for() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_fault_comes_between_two_transactions_and_names_no_mistake() {
-    for (options, design) in [
-        ("--assume everyday", "cache lost-update"),
-        ("--assume everyday", "rate-limit wal last-item"),
-        ("--assume everyday", "cache no-transaction"),
-        ("--faults pause", "idempotency repeats"),
-    ] {
+    for (options, design) in first(
+        1,
+        [
+            ("--assume everyday", "cache lost-update"),
+            ("--assume everyday", "rate-limit wal last-item"),
+            ("--assume everyday", "cache no-transaction"),
+            ("--faults pause", "idempotency repeats"),
+        ],
+    ) {
         let report = till(options, design);
         assert_eq!(report["level"], "loses-data", "{design}: {report:#}");
         assert_eq!(report["collision"], Value::Null, "{design}: {report:#}");
@@ -61,7 +63,6 @@ fn a_fault_comes_between_two_transactions_and_names_no_mistake() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_stored_plan_with_a_fault_between_two_transactions_fails_only_before_the_fix() {
     for (design, level) in [("cache lost-update", "loses-data"), ("cache", "holds")] {
         let report = till("--plan stored.json", design);

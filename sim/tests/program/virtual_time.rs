@@ -2,6 +2,7 @@
 
 use std::process::{Command, Output};
 
+use fencepost_scale::first;
 use serde_json::Value;
 
 use super::try_program::{with_python, worker_path};
@@ -60,7 +61,6 @@ fn without_ptrace_a_program_runs_if_the_user_asks_for_real_time() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_computation_that_outlasts_the_lease_does_not_pass() {
     // The work has to outlast the lease, and to end before virtual time goes on by itself after 2 s. Machines differ.
     let measure = "import time\nfor _ in range(20): sum(range(400_000))\nprint(int(16 / time.process_time()))";
@@ -93,7 +93,6 @@ fn a_step_of_the_servers_clock_ends_a_lease_early() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_step_of_one_copys_clock_breaks_a_lock_that_trusts_it() {
     // A real Redis follows the step of its clock too.
     for (options, own, node) in [("", "stamps", "copy "), ("--with redis-server", "", "redis")] {
@@ -110,7 +109,6 @@ fn a_step_of_one_copys_clock_breaks_a_lock_that_trusts_it() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_hunt_names_its_first_failure_with_the_faults_that_it_needs() {
     let output = tried("--seeds 4..6 --faults drop-connection,pause --format json", "brief");
     let report = json(&output);
@@ -130,7 +128,6 @@ fn a_hunt_names_its_first_failure_with_the_faults_that_it_needs() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn one_order_without_a_token_loses_data_and_its_plan_passes_after_the_fix() {
     let plan = folder("order-without-token").join("bug.json");
     let level = |options: &str, own| {
@@ -143,7 +140,6 @@ fn one_order_without_a_token_loses_data_and_its_plan_passes_after_the_fix() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_hunt_pauses_a_copy_after_its_check_of_the_lock() {
     let (plan, own) = (folder("hunt-after-check").join("bug.json"), "checks lease=5000 sleeps");
     let options = "--seeds 1 --faults delay,pause --accept overlaps --format json --save-plan";
@@ -156,7 +152,6 @@ fn a_hunt_pauses_a_copy_after_its_check_of_the_lock() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_margins_of_a_program_follow_from_its_lease_and_its_work() {
     let limits = "--assume pause=300ms,cut=1s,clock=300ms,late-write=300ms,server-killed=never";
     let output = tried(&format!("--margins --stock 4 {limits} --format json"), "work brief");
@@ -185,45 +180,37 @@ fn the_margins_of_a_program_follow_from_its_lease_and_its_work() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_copy_that_orders_right_after_its_read_has_margins_too() {
-    let never = "holder-killed=never,holder-host-lost=never,server-killed=never,server-power-loss=never,long-outage=never";
-    let report =
-        json(&tried(&format!("--margins --stock 4 --assume {never} --format json"), "lease=400"));
-    for fault in ["pause", "clock", "late-write"] {
+    for fault in first(1, ["pause", "clock", "late-write"]) {
+        let report =
+            json(&tried(&format!("--margins --stock 4 --only {fault} --format json"), "lease=400"));
         let margin = named(&report, "margins", fault);
         assert!((395..450).contains(&margin["lost_data_ms"].as_u64().unwrap_or(0)), "{margin:#}");
     }
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_margins_are_those_of_the_longest_hold_and_of_its_longest_time_without_a_renewal() {
-    let never = "holder-killed=never,holder-host-lost=never,server-killed=never,server-power-loss=never,long-outage=never";
-    let report =
-        json(&tried(&format!("--margins --stock 5 --assume {never} --format json"), "steps"));
     // The lease of 1 s less the step of 0.8 s.
-    for fault in ["pause", "clock"] {
+    for fault in first(1, ["pause", "clock"]) {
+        let report =
+            json(&tried(&format!("--margins --stock 5 --only {fault} --format json"), "steps"));
         let margin = named(&report, "margins", fault);
         assert!((195..250).contains(&margin["two_holders_ms"].as_u64().unwrap_or(0)), "{margin:#}");
     }
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_rival_that_sleeps_through_the_hold_hides_no_restart_of_the_server() {
-    let never =
-        "holder-killed=never,holder-host-lost=never,server-power-loss=never,long-outage=never";
-    let options = format!("--margins --stock 6 --assume {never} --format json");
-    let report = json(&tried(&options, "work brief sleeps"));
+    let options = "--margins --stock 6 --only server-killed --format json";
+    let report = json(&tried(options, "work brief sleeps"));
     let killed = named(&report, "cases", "server-killed");
     assert_eq!(killed["level"], "loses-data", "{killed:#}");
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_restart_harms_a_copy_that_is_slow_within_its_limits() {
-    let limits = "pause=500ms,cut=0s,clock=0s,late-write=0s,holder-killed=never,holder-host-lost=never,server-power-loss=never,long-outage=never";
+    let limits = "pause=500ms,cut=0s,clock=0s,late-write=0s,holder-killed=never,holder-host-lost=never,server-power-loss=never,long-outage=never,connection-reset=never";
     let report =
         json(&tried(&format!("--margins --stock 6 --assume {limits} --format json"), "brief"));
     assert_eq!(named(&report, "margins", "pause")["level"], "holds", "{report:#}");

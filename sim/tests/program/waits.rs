@@ -32,7 +32,6 @@ fn a_long_wait_and_a_short_one_look_different() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_bound_tells_them_apart() {
     // Without a fault, a run that shows nothing is inconclusive.
     for (work, code) in [("100s", 1), ("33ms", 4)] {

@@ -6,6 +6,7 @@ use fencepost::report;
 use fencepost::scenario::{Recipe, Scenario};
 use fencepost_check::known_locks;
 use fencepost_lessons::lessons;
+use fencepost_scale::{every, first};
 use fencepost_scenario::corpus;
 use serde_json::{Value, json};
 
@@ -54,7 +55,6 @@ fn an_old_word_is_found_in_a_sentence_and_not_in_a_name() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_scenarios_are_listed_and_explained_in_the_manuals_words() {
     prints_the_manuals_words("scenarios");
     for known in corpus::scenarios().iter().chain(corpus::hunts()) {
@@ -65,9 +65,8 @@ fn the_scenarios_are_listed_and_explained_in_the_manuals_words() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_stories_and_traces_of_the_corpus_have_the_manuals_words() {
-    for known in corpus::scenarios() {
+    for known in every(3, corpus::scenarios()) {
         let scenario = Scenario::from_toml(known.name, known.toml).expect(known.name);
         let outcome = scenario.run(scenario.seed).expect(known.name);
         has_the_manuals_words(known.name, &report::explain(&scenario, &outcome));
@@ -76,7 +75,6 @@ fn the_stories_and_traces_of_the_corpus_have_the_manuals_words() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_files_of_new_have_the_manuals_words() {
     let here = folder("words-of-new");
     let locks = Recipe::list().iter().map(|it| format!("{0}.toml --lock {0}", it.as_str()));
@@ -92,20 +90,18 @@ fn the_files_of_new_have_the_manuals_words() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn check_answers_in_the_manuals_words() {
     for lock in known_locks().iter().filter(|it| it.missing.is_none()) {
         prints_the_manuals_words(&format!("check {} --about", lock.name));
     }
     let quick = "--set timeout=10 --set work=2s --seeds 2";
     let limits = "--assume pause=0s,cut=2s,clock=0s,late-write=0s,outages=never";
-    for options in ["", "--full", "--rates", limits, "--on sentinel"] {
+    for options in first(1, [limits, "", "--full", "--rates", "--on sentinel"]) {
         prints_the_manuals_words(&format!("check redis-py {quick} {options}"));
     }
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_lab_has_the_manuals_words() {
     let lab = Running::start("race");
     let page = read(lab.ask("GET /", ""));

@@ -1,4 +1,4 @@
-//! A real Redis in place of the simulated one. `.ci/run ignored` runs these tests.
+//! A real Redis in place of the simulated one.
 
 use super::*;
 
@@ -11,7 +11,6 @@ fn real_redis() -> Served {
 }
 
 #[test]
-#[ignore = "needs redis-server"]
 fn a_real_redis_has_the_commands_that_job_queues_need() {
     let served = real_redis();
     let mut client = served.client("redis");
@@ -31,7 +30,6 @@ fn a_real_redis_has_the_commands_that_job_queues_need() {
 }
 
 #[test]
-#[ignore = "needs redis-server"]
 fn faults_act_on_a_real_redis_and_on_one_of_its_clients() {
     let served = real_redis();
     let (mut one, mut two) = (served.client("redis"), served.client("redis"));

@@ -6,7 +6,7 @@
 //! differently. Replaying them needs nothing:
 //!
 //! ```text
-//! cargo test --test beside against_zookeeper::
+//! cargo test --workspace --test beside against_zookeeper::
 //! ```
 //!
 //! With java and ZooKeeper's jars (in /usr/share/java, or where `ZOOKEEPER_JARS` says), the first of these says what
@@ -14,9 +14,9 @@
 //! requests to both (`FENCEPOST_TRANSCRIPT=watches` plays one file alone; `FENCEPOST_SEED`, `FENCEPOST_SEEDS`, `FENCEPOST_REQUESTS`) and shrinks what differs:
 //!
 //! ```text
-//! cargo test --test beside against_zookeeper::what_is -- --ignored --nocapture
-//! FENCEPOST_RECORD=1 cargo test --test beside against_zookeeper::what_is -- --ignored --nocapture
-//! cargo test --test beside against_zookeeper::random -- --ignored --nocapture
+//! cargo test --workspace --test beside against_zookeeper::what_is -- --ignored --nocapture
+//! FENCEPOST_RECORD=1 cargo test --workspace --test beside against_zookeeper::what_is -- --ignored --nocapture
+//! cargo test --workspace --test beside against_zookeeper::random -- --ignored --nocapture
 //! ```
 
 // The rig is that of the model's own tests, which use all of it.
@@ -85,7 +85,7 @@ fn there_are_enough_cases_and_no_two_of_a_name() {
 
 /// With `FENCEPOST_RECORD` set, the answers are written down anew.
 #[test]
-#[ignore = "starts real servers"]
+#[ignore = "needs ZooKeeper"]
 fn what_is_recorded_is_what_zookeeper_says() {
     let release = Real::release();
     let only = std::env::var("FENCEPOST_TRANSCRIPT").unwrap_or_default();

@@ -177,7 +177,7 @@ fn sort_events(lines: &mut [String]) {
 }
 
 #[test]
-#[ignore = "starts a real server"]
+#[ignore = "needs ZooKeeper"]
 fn random_requests_are_answered_alike() {
     let requests = setting("FENCEPOST_REQUESTS", 20_000);
     let first = setting("FENCEPOST_SEED", 1);

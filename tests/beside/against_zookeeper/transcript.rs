@@ -28,7 +28,7 @@ pub struct Case {
 
 /// Where the files lie.
 pub fn folder() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("transcripts/zookeeper")
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../transcripts/zookeeper")
 }
 
 impl Transcript {

@@ -39,7 +39,6 @@ fn is_right(outcome: &Outcome) -> Result<(), String> {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_same_faults_oversell_a_stock_elsewhere_and_none_in_the_locks_transaction() {
     let [apart, together] = ["pg-stock-elsewhere", "pg-stock-together"].map(of_corpus);
     assert!((0..300).all(|seed| apart.plan(seed) == together.plan(seed)));
@@ -49,7 +48,6 @@ fn the_same_faults_oversell_a_stock_elsewhere_and_none_in_the_locks_transaction(
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn one_transaction_is_safe_behind_a_pooler_and_with_synchronous_standbys() {
     for (replicas, pooler) in
         [(0, Some(PoolMode::Session)), (1, Some(PoolMode::Transaction)), (1, None), (2, None)]
@@ -62,7 +60,6 @@ fn one_transaction_is_safe_behind_a_pooler_and_with_synchronous_standbys() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_failover_to_a_standby_that_commits_do_not_wait_for_oversells() {
     for (replicas, synchronous) in [(1, 0), (2, 1)] {
         let scenario = on(of_corpus("pg-stock-together"), |it| {

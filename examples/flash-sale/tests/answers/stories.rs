@@ -92,7 +92,7 @@ fn scripts_with_other_results_are_not_the_same_write() {
     let sale = reservations(20, 1).with_faults([Fault::pause(Who::Holder).lasting(3 * SECOND)]);
     let story = sale.sweep(0..1).must_find("books").shrunk_to(1).story();
     assert!(story.contains("One write of it was also made at"), "{story}");
-    assert!(!story.contains("The same write"), "{story}");
+    insta::assert_snapshot!(story);
 }
 
 #[test]

@@ -154,6 +154,22 @@ fn a_stock_of_thousands_sells_out() {
     sale.with_faults([]).sweep(0..1).must_find("books");
 }
 
+/// No short run sells out, and the crash of the first seed hits no server.
+#[test]
+fn a_stock_of_thousands_also_sells_out_after_a_crash_of_its_server() {
+    let sale = with_books(Scenario::redis(), 2_000)
+        .with_setup(async |node: Node| Ok(redis(&node).set("tickets", 2_000).await?))
+        .with_clients(2, async |node: Node| match reserve(&mut redis(&node)).await? {
+            0 => Ok(()),
+            ticket => insert(&node, ticket).await,
+        })
+        .under(&[FaultKind::Crash], 1);
+    let hits_server = |seed: &u64| sale.plan(*seed).iter().any(|it| it.action.nodes() == ["redis"]);
+    let first = (0..).find(|seed| !hits_server(seed)).unwrap();
+    let found = sale.clone().sweep(first..first + 10).must_find("books");
+    assert!(found.scenario.duration > sale.duration);
+}
+
 #[test]
 fn a_sale_without_an_end_passes() {
     let sale = shop(1).with_database(0_u64).with_check("books", async |_| Ok(()));

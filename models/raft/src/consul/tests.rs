@@ -299,25 +299,21 @@ fn sessions_and_keys_behave_as_recorded() {
 }
 
 #[test]
-#[ignore = "second tier"]
 fn new_leaders_behave_as_recorded() {
     compare(include_str!("../../../../tests/transcripts/consul/leaders.txt"), 100);
 }
 
 #[test]
-#[ignore = "second tier"]
 fn the_lock_behaves_as_recorded() {
     compare(include_str!("../../../../tests/transcripts/consul/lock.txt"), 100);
 }
 
 #[test]
-#[ignore = "second tier"]
 fn cuts_behave_as_recorded() {
     compare(include_str!("../../../../tests/transcripts/consul/cuts.txt"), 100);
 }
 
 #[test]
-#[ignore = "second tier"]
 fn answers_that_depend_on_chance_come_as_often_as_recorded() {
     let found =
         all_differences(include_str!("../../../../tests/transcripts/consul/chances.txt"), 200);

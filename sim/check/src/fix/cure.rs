@@ -249,7 +249,6 @@ mod tests {
     use crate::known_locks;
 
     #[test]
-    #[cfg_attr(not(long_tests), ignore = "second tier")]
     fn every_cure_of_the_catalogue_is_offered_to_some_lock_with_code_and_a_catch() {
         let mut questions: Vec<Question> =
             known_locks().iter().flat_map(crate::questions).collect();

@@ -1,5 +1,7 @@
 use std::time::Duration;
 
+use fencepost_scale::every;
+
 use super::*;
 
 fn asked(name: &str, settings: &[&str]) -> Result<Question, NoQuestion> {
@@ -190,11 +192,10 @@ fn servers_have_the_names_that_people_use() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn every_name_that_a_check_prints_is_accepted() {
     use crate::search::lost_lock;
     use crate::{Assumed, known_locks, questions};
-    for question in known_locks().iter().flat_map(questions) {
+    for question in every(5, known_locks().iter().flat_map(questions)) {
         let name =
             format!("{}@{}", question.name(), question.scenario.backend.as_ref().unwrap().as_str());
         let again = |setting: String| {

@@ -1,5 +1,7 @@
 //! The short answer, its recommendation, and the choice among locks.
 
+use fencepost_scale::{first, is_nightly};
+
 use super::*;
 use crate::answer::protection;
 
@@ -17,7 +19,6 @@ pub fn advised(check: &Check) -> CheckReport {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_recommendation_combines_cures_and_needs_each_of_them() {
     let asked = "timeout=10 work=2s";
     let report = advised(&check_of("redis-py", "", asked, ""));
@@ -25,24 +26,25 @@ fn a_recommendation_combines_cures_and_needs_each_of_them() {
     let page = page(&report);
     assert_eq!(page.matches("<img").count(), 5, "three margins and two cases fail");
     assert!(
-        page.contains("sold 2 items, but had 1") && !page.contains("999999 left"),
+        page.contains("sold 2 items, but had 1") && !page.contains("999999"),
         "it sells one item"
     );
     let Recommendation { settings, level, .. } = report.recommendation.unwrap();
     assert_eq!(settings, ["shop.token_from=store"]);
     assert_eq!(level, Level::Overlaps);
 
-    // The lease has to outlast the work of 60 s that the answer announces.
-    let Recommendation { settings, level, .. } =
-        advised(&check_of("redis-py", "", "", "")).recommendation.unwrap();
-    assert_eq!(settings, ["lock.ttl=120s", "shop.token_from=store"]);
-    let with = |more: &String| answered("redis-py", "", &format!("work=60s {more}"), "").level;
-    assert_eq!((level, with(&settings.join(" "))), (Level::Overlaps, Level::Overlaps));
-    assert_eq!(Vec::from_iter(settings.iter().map(with)), [Level::LosesData, Level::GetsStuck]);
+    if is_nightly() {
+        // The lease has to outlast the work of 60 s that the answer announces.
+        let Recommendation { settings, level, .. } =
+            advised(&check_of("redis-py", "", "", "")).recommendation.unwrap();
+        assert_eq!(settings, ["lock.ttl=120s", "shop.token_from=store"]);
+        let with = |more: &String| answered("redis-py", "", &format!("work=60s {more}"), "").level;
+        assert_eq!((level, with(&settings.join(" "))), (Level::Overlaps, Level::Overlaps));
+        assert_eq!(Vec::from_iter(settings.iter().map(with)), [Level::LosesData, Level::GetsStuck]);
+    }
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_token_comes_before_a_lease_and_a_lock_that_needs_no_change_is_taken() {
     let [short, long] = ["timeout=2 work=1s", "timeout=30 work=1s"]
         .map(|it| advised(&check_of("redis-py", "", it, LIMITS)));
@@ -74,13 +76,15 @@ fn a_token_comes_before_a_lease_and_a_lock_that_needs_no_change_is_taken() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_brief_answer_says_what_only_a_short_search_has_shown() {
     let own_token = "work=1s lease=3s persistence=aof-always";
-    for (lock, settings, result) in [
-        ("redis-py", "timeout=2 work=1s", "no data is lost"),
-        ("redisson", own_token, "a short search finds no lost data"),
-    ] {
+    for (lock, settings, result) in first(
+        1,
+        [
+            ("redis-py", "timeout=2 work=1s", "no data is lost"),
+            ("redisson", own_token, "a short search finds no lost data"),
+        ],
+    ) {
         let [whole, brief] =
             [false, true].map(|it| advised(&check_of(lock, "", settings, LIMITS).brief(it)));
         let [of_whole, of_brief] = [&whole, &brief].map(|it| it.recommendation.as_ref().unwrap());
@@ -99,10 +103,9 @@ fn a_brief_answer_says_what_only_a_short_search_has_shown() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_brief_answer_leaves_outages_out_only_if_a_restart_loses_data_and_has_the_same_groups() {
     let go_on = &mut |_: &HuntReport| ControlFlow::Continue(());
-    for (persistence, has_power_loss) in [("none", false), ("aof-everysec", true)] {
+    for (persistence, has_power_loss) in first(1, [("none", false), ("aof-everysec", true)]) {
         let settings = format!("timeout=2 work=1s persistence={persistence}");
         let [whole, brief] = [false, true]
             .map(|it| check_of("redis-py", "", &settings, "").brief(it).troubles(go_on).unwrap());
@@ -113,7 +116,6 @@ fn a_brief_answer_leaves_outages_out_only_if_a_restart_loses_data_and_has_the_sa
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_brief_answer_finds_a_stuck_lock_that_lost_data_has_hidden() {
     let report = advised(&check_of("django-pglock", "", "work=1s", "").brief(true));
     let changes = report.recommendation.unwrap().changes;
@@ -121,12 +123,14 @@ fn a_brief_answer_finds_a_stuck_lock_that_lost_data_has_hidden() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_second_choice_marks_a_fault_above_a_limit_and_has_cases_that_the_lock_has_not_met() {
-    for (settings, limits, part) in [
-        ("timeout=2 work=1500ms", "everyday", " (above your limit) still loses data"),
-        ("timeout=2 work=3s", "", " or a crashed server still loses data"),
-    ] {
+    for (settings, limits, part) in first(
+        1,
+        [
+            ("timeout=2 work=1500ms", "everyday", " (above your limit) still loses data"),
+            ("timeout=2 work=3s", "", " or a crashed server still loses data"),
+        ],
+    ) {
         let report = advised(&check_of("redis-py", "", settings, limits));
         let second = report.recommendation.unwrap().second_choice.unwrap();
         assert!(second.ends_with(part), "{second}");
@@ -134,7 +138,6 @@ fn the_second_choice_marks_a_fault_above_a_limit_and_has_cases_that_the_lock_has
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_margin_says_whether_it_is_only_the_time_out_for_the_store() {
     let is_timeout =
         |settings| margin_on("redis-py", "", settings, SizedFault::LateWrite).is_store_timeout;
@@ -145,7 +148,6 @@ fn a_margin_says_whether_it_is_only_the_time_out_for_the_store() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_dial_timeout_of_etcd_limits_the_first_renewal() {
     // The limit is 3 s and the next look at it. TCP sends the renewal again after 1.7 s and 3.3 s.
     let asked = question("etcd", "", "WithTTL=20 work=40s DialTimeout=2s").unwrap();
@@ -154,7 +156,6 @@ fn the_dial_timeout_of_etcd_limits_the_first_renewal() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_pool_shares_an_advisory_lock_of_postgresql() {
     let calm = |settings| case_on("django-pglock", "", settings, "no-fault");
     assert_eq!(["work=1s", "work=1s pool=true"].map(calm), [Level::Holds, Level::LosesData]);
@@ -166,7 +167,6 @@ fn said(report: &CheckReport) -> String {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_token_of_the_lock_is_taken_where_it_cannot_repeat() {
     let report =
         advised(&check_of("redisson", "", "work=1s lease=3s persistence=aof-always", LIMITS));
@@ -174,7 +174,6 @@ fn the_token_of_the_lock_is_taken_where_it_cannot_repeat() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn only_a_protected_overlap_gets_the_command_that_accepts_it() {
     let fenced = answered("redis-py", "", "timeout=2 work=1s token_from=store", LIMITS);
     let text = said(&fenced);
@@ -187,7 +186,6 @@ fn only_a_protected_overlap_gets_the_command_that_accepts_it() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_token_under_too_short_a_lease_sells_nothing_and_is_no_cure() {
     for token in ["token_from=store", "fencing=reads-and-writes"] {
         let found = searched(
@@ -211,9 +209,9 @@ fn a_token_under_too_short_a_lease_sells_nothing_and_is_no_cure() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_row_lock_gets_one_transaction_keepalives_and_a_time_out() {
-    let report = advised(&check_of("pg-row", "", "work=2s stock_in=store", ""));
+    let report =
+        advised(&check_of("pg-row", "", "work=2s stock_in=store", "").brief(!is_nightly()));
     assert!(said(&report).contains("data in another database"), "{}", said(&report));
     let advice = report.recommendation.unwrap();
     assert_eq!(
@@ -228,9 +226,8 @@ fn a_row_lock_gets_one_transaction_keepalives_and_a_time_out() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn no_token_stops_a_write_that_is_sent_twice() {
-    for token in ["token_from=store", "fencing=reads-and-writes"] {
+    for token in first(1, ["token_from=store", "fencing=reads-and-writes"]) {
         let lost = |id| {
             let settings = format!("timeout=3 work=1s shop.retries=1 {token} order_id={id}");
             margin_on("redis-py", "", &settings, SizedFault::LateWrite)
@@ -242,7 +239,6 @@ fn no_token_stops_a_write_that_is_sent_twice() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_library_without_a_way_to_a_token_gets_that_of_the_store() {
     for lock in ["laravel", "redisson-read-write", "redlock-5"] {
         let all = cures(&question(lock, "", "work=1s").unwrap(), &Assumed::default());
@@ -257,27 +253,31 @@ fn a_library_without_a_way_to_a_token_gets_that_of_the_store() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_fix_begins_with_the_cause_and_has_no_needless_part() {
     let (lease, token) = ("lease of 30s", "store issues a fencing token");
-    for (settings, limits, changes, names_version) in [
-        ("work=12s", "", &[lease, token][..], true),
-        ("work=12s token_from=store", "", &[lease], false),
-        ("work=12s token_from=version", "", &[lease], false),
-        ("work=12s", "everyday", &["lease of 32s"], false),
-        ("work=2s shop.retries=1", "", &["store checks a version column"], false),
-    ] {
+    for (settings, limits, changes, names_version) in first(
+        1,
+        [
+            ("work=12s", "", &[lease, token][..], true),
+            ("work=12s token_from=store", "", &[lease], false),
+            ("work=12s token_from=version", "", &[lease], false),
+            ("work=12s", "everyday", &["lease of 32s"], false),
+            ("work=2s shop.retries=1", "", &["store checks a version column"], false),
+        ],
+    ) {
         let check = check_of("redis-py", "", &format!("timeout=10s {settings}"), limits);
         let report = advised(&check.seeds(0..0).brief(true));
         let text = said(&report);
-        assert!(!text.contains("pause of 1 ms"), "{text}");
+        insta::assert_snapshot!(
+            format!("long_work {settings} {limits}").trim_end().replace([' ', '='], "_"),
+            text
+        );
         assert_eq!(text.contains("A version column is enough"), names_version, "{text}");
         assert_eq!(report.recommendation.unwrap().changes, changes, "{text}");
     }
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_token_that_sells_nothing_without_a_lock_gives_way_to_a_version() {
     let check = check_of("none", "", "token_from=store work=1s clients=10", "").seeds(0..0);
     let Recommendation { settings, level, .. } = advised(&check).recommendation.unwrap();
@@ -297,7 +297,6 @@ fn only_a_lock_that_is_used_wrongly_has_a_repair() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_release_before_the_commit_is_repaired_by_their_order() {
     let report = advised(&check_of("jvm", "", "shop.commit=after-release work=20ms", LIMITS));
     let advice = report.recommendation.unwrap();
@@ -308,27 +307,31 @@ fn a_release_before_the_commit_is_repaired_by_their_order() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_repair_comes_before_the_changes_for_faults() {
-    for (name, settings, repair) in [
-        ("jvm", "backend.processes=2 work=20ms", "a lock that the processes share"),
-        ("redis-py", "timeout=10 shop.commit=after-release work=20ms", "commit, then release"),
-    ] {
+    for (name, settings, repair) in first(
+        1,
+        [
+            ("jvm", "backend.processes=2 work=20ms", "a lock that the processes share"),
+            ("redis-py", "timeout=10 shop.commit=after-release work=20ms", "commit, then release"),
+        ],
+    ) {
         let advice = advised(&check_of(name, "", settings, "").brief(true)).recommendation.unwrap();
         assert_eq!((&*advice.changes[0], advice.level), (repair, Level::Overlaps));
     }
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_check_recommends_the_fix_that_a_run_of_the_same_shop_gets() {
-    for (lock, settings, limits) in [
-        ("redis-py", "timeout=2 work=1s", LIMITS),
-        ("redis-py", "timeout=2 work=1s shop.retries=1", ""),
-        ("redis-py", "timeout=2 work=1s stock_in=redis", ""),
-        ("none", "work=200ms", LIMITS),
-        ("kazoo", "work=1s", LIMITS),
-    ] {
+    for (lock, settings, limits) in first(
+        1,
+        [
+            ("redis-py", "timeout=2 work=1s", LIMITS),
+            ("redis-py", "timeout=2 work=1s shop.retries=1", ""),
+            ("redis-py", "timeout=2 work=1s stock_in=redis", ""),
+            ("none", "work=200ms", LIMITS),
+            ("kazoo", "work=1s", LIMITS),
+        ],
+    ) {
         let check = check_of(lock, "", settings, limits).seeds(0..0).brief(true);
         let of_run = fencepost_scenario::fix::Fix::sound_for(&check.question.scenario).unwrap();
         let report = advised(&check);

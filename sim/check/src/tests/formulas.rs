@@ -1,5 +1,7 @@
 //! Holds the margins of all known locks against arithmetic.
 
+use fencepost_scale::every;
+
 use super::*;
 
 /// Returns the time between two renewals in milliseconds, as the library's source has it. `None` for a fixed lease.
@@ -48,10 +50,9 @@ fn with_lease() -> Vec<KnownLock> {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_pause_margin_is_the_lease_less_the_renewal_period_or_the_hold() {
     let mut wrong = Vec::new();
-    for lock in with_lease() {
+    for lock in every(25, with_lease()) {
         // The semaphore of a job ends before the heartbeat of its worker.
         let (option, scale) =
             if lock.name == "solid-queue" { ("duration", 5) } else { ("lease", 1) };
@@ -94,9 +95,8 @@ fn the_pause_margin_is_the_lease_less_the_renewal_period_or_the_hold() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn work_that_outlasts_a_fixed_lease_never_holds() {
-    for lock in with_lease() {
+    for lock in every(10, with_lease()) {
         let fixed = match lock.name.as_str() {
             "solid-queue" => "duration",
             // The call of the catalogue ignores `leaseTime`, unless it has a `waitTime`.

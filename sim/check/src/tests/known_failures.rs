@@ -1,5 +1,7 @@
 //! Failures from public bug reports and from real servers: the check names each, and its cure.
 
+use fencepost_scale::{first, is_nightly};
+
 use super::*;
 
 fn cure<'r>(report: &'r CheckReport, start: &str) -> &'r CureReport {
@@ -12,16 +14,14 @@ fn cure<'r>(report: &'r CheckReport, start: &str) -> &'r CureReport {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_cut_loses_data_as_soon_as_a_holder_that_works_on_has_lost_its_lease() {
-    let report = answered("resque-scheduler", "redis", "", "");
+    let report = searched(&question("resque-scheduler", "redis", "").unwrap(), &["cut"], "");
     let cut = report.margins.iter().find(|it| it.fault == "cut").unwrap();
     // TCP tries after 102 s, and next when the lease of 180 s is over.
     assert!(cut.lost_data_ms.is_some_and(|it| (102_000..103_000).contains(&it)), "{cut:?}");
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_holder_that_hears_of_a_cut_late_loses_data() {
     let report =
         searched(&question("consul", "", "work=60s").unwrap(), &["cut", "master-cut-off"], "");
@@ -32,20 +32,22 @@ fn a_holder_that_hears_of_a_cut_late_loses_data() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_power_loss_between_two_ticks_makes_all_nodes_skip_the_job() {
     let settings = "job.every=10s work=2s lockAtLeastFor=8s lockAtMostFor=9s lock.pool_wait=0s";
-    let report = answered("shedlock-jdbc", "", settings, "pause=1s,cut=1s,clock=1s,late-write=1s");
+    let report = searched(
+        &question("shedlock-jdbc", "", settings).unwrap(),
+        &["server-power-loss"],
+        "pause=1s,cut=1s,clock=1s,late-write=1s",
+    );
     assert_eq!(level(&report.cases, "server-power-loss"), Level::GetsStuck);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn each_failure_has_its_case_and_a_cure_that_repairs_it() {
     let stops = "sessionTimeoutMs=10s lock.on_suspended=stops lock.on_lost=stops work=10s";
     let evicts = "backend.maxmemory_policy=allkeys-lru backend.maxmemory=1MiB";
     let long_job = "lockAtMostFor=2h lockAtLeastFor=5m job.every=5m work=3h";
-    for (lock, on, settings, case, change) in [
+    let cases = [
         ("redis-py", "cluster", "", "master-dies-replica-behind", "no lock"),
         ("redisson", "sentinel", "", "master-dies", "lockWatchdogTimeout"),
         (
@@ -70,7 +72,8 @@ fn each_failure_has_its_case_and_a_cure_that_repairs_it() {
         ("python-redis-lock", "", "expire=60 work=5m", "no-fault", "auto_renewal"),
         ("rq-2.10", "", "", "server-killed", "Redis syncs"),
         ("pottery", "", "", "server-killed", "Redis syncs"),
-    ] {
+    ];
+    for (lock, on, settings, case, change) in first(1, cases) {
         let asked = question(lock, on, settings).unwrap();
         let found = searched(&asked, &[case], "").cases;
         let failed =
@@ -95,44 +98,40 @@ fn each_failure_has_its_case_and_a_cure_that_repairs_it() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn margins_agree_with_real_libraries() {
     // The npm package broke from a pause of 2 s, and from a cut of 1.5 to 1.85 s.
-    let mutex = answered("redis-semaphore-mutex", "", "work=9s", "");
-    assert!((2_000..2_050).contains(&breaks(&mutex, "pause").unwrap()));
-    assert!((1_300..1_850).contains(&breaks(&mutex, "cut").unwrap()));
-    let shedlock = answered("shedlock", "", "work=1s", "");
-    assert!((29_000..29_300).contains(&breaks(&shedlock, "clock").unwrap()));
-    assert!(shedlock.margins[2].sentence.as_ref().unwrap().0.starts_with("a client's clock"));
+    let mutex = |fault| margin_on("redis-semaphore-mutex", "", "work=9s", fault).breaks_from();
+    assert!((2_000..2_050).contains(&mutex(SizedFault::Pause).unwrap()));
+    assert!((1_300..1_850).contains(&mutex(SizedFault::Cut).unwrap()));
+    let clock = margin_on("shedlock", "", "work=1s", SizedFault::Clock);
+    assert!((29_000..29_300).contains(&clock.breaks_from().unwrap()));
+    assert!(clock.sentence.unwrap().0.starts_with("a client's clock"));
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn work_is_the_whole_time_under_the_lock() {
-    let report = answered("redis-py", "", "timeout=1 work=1100ms", "");
+    let report = narrowed("redis-py", "timeout=1 work=1100ms", &[]).troubles(&mut go_on).unwrap();
     let said =
         "Not safe without any fault: the work of 1100ms outlasts the lease of 1s. That loses data.";
     assert_eq!((report.answer().as_str(), report.lock.hold_ms), (said, 1_100));
-    let report = check_of("redis-py", "", "timeout=1 work=600ms", "").seeds(0..1);
-    let report = report.troubles(&mut |_| ControlFlow::Continue(())).unwrap();
-    assert_eq!(level(&report.cases, "no-fault"), Level::Holds);
-    assert!(
-        (395..=420).contains(&breaks(&report, "pause").unwrap()),
-        "{:?}",
-        breaks(&report, "pause")
-    );
+    let found =
+        searched(&question("redis-py", "", "timeout=1 work=600ms").unwrap(), &["pause"], "");
+    assert_eq!(level(&found.cases, "no-fault"), Level::Holds);
+    let pause = found.margins[0].breaks_from();
+    assert!(pause.is_some_and(|it| (395..=420).contains(&it)), "{pause:?}");
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_short_search_of_a_cure_has_the_level_that_the_user_gets_after_applying_it() {
     let settings = "lockAtMostFor=1m lockAtLeastFor=45s job.every=45s work=5m clients=3";
-    for (lock, settings) in [("shedlock", settings), ("redisson", "work=15s")] {
-        let report = check_of(lock, "", settings, "").run().unwrap();
+    for (lock, settings) in first(1, [("shedlock", settings), ("redisson", "work=15s")]) {
+        let report = narrowed(lock, settings, &["pause"]).run().unwrap();
         assert!(report.cures.len() >= 4);
         for cure in &report.cures {
             let applied =
-                answered(lock, "", &format!("{settings} {}", cure.settings.join(" ")), "");
+                narrowed(lock, &format!("{settings} {}", cure.settings.join(" ")), &["pause"])
+                    .troubles(&mut go_on)
+                    .unwrap();
             assert_eq!(applied.level, cure.level, "{lock}: {}", cure.change);
             assert!(cure.search.runs <= applied.search.runs, "{lock}: {}", cure.change);
         }
@@ -140,9 +139,8 @@ fn the_short_search_of_a_cure_has_the_level_that_the_user_gets_after_applying_it
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_change_that_finishes_no_work_is_no_cure() {
-    let report = check_of("redis-py", "", "timeout=10s work=15s", "").run().unwrap();
+    let report = narrowed("redis-py", "timeout=10s work=15s", &["pause"]).run().unwrap();
     let idle = cure(&report, "client checks");
     assert!(!idle.finishes_work && idle.level != Level::Holds);
     assert!(!report.cures.last().unwrap().finishes_work);
@@ -157,10 +155,11 @@ fn a_change_that_finishes_no_work_is_no_cure() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_job_that_runs_twice_is_named_however_seldom_it_is_due() {
-    for every in ["1m", "1h"] {
-        let report = check_of("shedlock", "", &format!("job.every={every} work=1ms"), "pause=4s")
+    for every in first(1, ["1m", "1h"]) {
+        let report = check_of("shedlock", "", &format!("job.every={every} work=1ms"), "")
+            .assume(only(&["pause"], "pause=4s"))
+            .seeds(0..0)
             .run()
             .unwrap();
         let answer = report.answer();
@@ -173,9 +172,8 @@ fn a_job_that_runs_twice_is_named_however_seldom_it_is_due() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn zookeeper_grants_a_shorter_session_and_no_cure_asks_for_more() {
-    let report = check_of("curator", "", "sessionTimeoutMs=180s work=10s", "").run().unwrap();
+    let report = narrowed("curator", "sessionTimeoutMs=180s work=10s", &["pause"]).run().unwrap();
     assert!(
         text(&report, &TextOptions::default())
             .replace('\n', " ")
@@ -186,24 +184,20 @@ fn zookeeper_grants_a_shorter_session_and_no_cure_asks_for_more() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn failures_that_need_an_exact_moment_are_found() {
     assert_eq!(
         case_on("redis-py", "sentinel", "timeout=30 work=2s", "planned-failover"),
         Level::LosesData
     );
-    let slow = answered("redis-py", "", "timeout=10 work=9s network.latency=200ms", "");
-    assert!(slow.answer().starts_with("Not safe without any fault"), "{}", slow.answer());
-    let hourly = answered("shedlock", "", "job.every=1h lockAtMostFor=10m work=2s", "");
-    assert!(
-        (1_990..2_100).contains(&breaks(&hourly, "clock").unwrap()),
-        "{:?}",
-        breaks(&hourly, "clock")
-    );
+    let slow = narrowed("redis-py", "timeout=10 work=9s network.latency=200ms", &[]);
+    let answer = slow.troubles(&mut go_on).unwrap().answer();
+    assert!(answer.starts_with("Not safe without any fault"), "{answer}");
+    let hourly = "job.every=1h lockAtMostFor=10m work=2s";
+    let clock = margin_on("shedlock", "", hourly, SizedFault::Clock).breaks_from();
+    assert!(clock.is_some_and(|it| (1_990..2_100).contains(&it)), "{clock:?}");
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_cluster_has_two_masters_if_a_cut_ends_while_the_failover_begins() {
     let settings = "work=500ms lease=5s backend.persistence=aof-always clients=3";
     let level = case_on("redis-semaphore-mutex", "cluster", settings, "master-cut-off");
@@ -211,29 +205,29 @@ fn a_cluster_has_two_masters_if_a_cut_ends_while_the_failover_begins() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_late_release_needs_no_longer_cut_on_a_cluster_than_on_one_redis() {
     let cut = margin_on("redisson-fenced", "cluster", "work=15s lease=10s", SizedFault::Cut);
     assert!((3_000..4_700).contains(&cut.lost_data_ms.unwrap()), "{:?}", cut.lost_data_ms);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_short_hold_can_meet_the_end_of_the_session_that_has_queued_for_it() {
-    for work in ["100ms", "200ms", "300ms"] {
+    for work in first(1, ["100ms", "200ms", "300ms"]) {
         let settings = format!("sessionTimeoutMs=4000 work={work}");
         assert_eq!(case_on("curator", "", &settings, "master-dies"), Level::LosesData, "{work}");
     }
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_delete_that_lettuce_sends_again_frees_the_lock_of_the_next_holder() {
-    for (setting, level) in [
-        ("", Level::LosesData),
-        ("lock.resends=false", Level::Holds),
-        ("safeUpdate=true", Level::Holds),
-    ] {
+    for (setting, level) in first(
+        2,
+        [
+            ("", Level::LosesData),
+            ("lock.resends=false", Level::Holds),
+            ("safeUpdate=true", Level::Holds),
+        ],
+    ) {
         let settings = format!("lockAtMostFor=5000 work=1s {setting}");
         assert_eq!(case_on("shedlock-redis", "", &settings, "long-outage"), level, "{setting}");
         assert_eq!(case_on("shedlock-redis", "", &settings, "connection-reset"), Level::Holds);
@@ -241,23 +235,24 @@ fn a_delete_that_lettuce_sends_again_frees_the_lock_of_the_next_holder() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn shedlock_in_a_database_fails_by_its_pool_and_by_its_transaction() {
-    for (setting, case, level) in [
-        ("", "long-outage", Level::LosesData),
-        ("lock.pool_wait=0s", "long-outage", Level::Holds),
-        ("usingDbTime=true", "long-outage", Level::Holds),
-        ("", "holder-host-lost", Level::GetsStuck),
-        ("lock.auto_commit=true", "holder-host-lost", Level::Holds),
-        ("", "holder-killed", Level::Holds),
-    ] {
+    for (setting, case, level) in first(
+        2,
+        [
+            ("", "long-outage", Level::LosesData),
+            ("lock.pool_wait=0s", "long-outage", Level::Holds),
+            ("usingDbTime=true", "long-outage", Level::Holds),
+            ("", "holder-host-lost", Level::GetsStuck),
+            ("lock.auto_commit=true", "holder-host-lost", Level::Holds),
+            ("", "holder-killed", Level::Holds),
+        ],
+    ) {
         let settings = format!("lockAtMostFor=5000 work=1s {setting}");
         assert_eq!(case_on("shedlock-jdbc", "", &settings, case), level, "{case} {setting}");
     }
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_quartz_node_that_is_lost_inside_a_transaction_blocks_the_others() {
     for (settings, level) in
         [("work=1s", Level::GetsStuck), ("work=1s lock.auto_commit=true", Level::Holds)]
@@ -267,7 +262,6 @@ fn a_quartz_node_that_is_lost_inside_a_transaction_blocks_the_others() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_late_release_of_rq_frees_its_next_hold() {
     let cut = |setting| {
         let settings = format!("work=5500ms lock.poll=1s lock.timeout=5s {setting}");
@@ -275,16 +269,17 @@ fn a_late_release_of_rq_frees_its_next_hold() {
     };
     // TCP repeats a packet after 3 s, and then only after the client's time-out.
     assert!(cut("").is_some_and(|it| it.abs_diff(3_000) < 100));
-    assert_eq!(cut("lock.keeps_value=false"), None);
-    // A rival that waits asks only every ten minutes, but a new one can come at any time.
-    let seldom = margin_on("rq", "redis", "work=5s socket_timeout=300ms", SizedFault::Cut);
-    assert!(seldom.lost_data_ms.is_some_and(|it| it.abs_diff(200) < 20));
+    if is_nightly() {
+        assert_eq!(cut("lock.keeps_value=false"), None);
+        // A rival that waits asks only every ten minutes, but a new one can come at any time.
+        let seldom = margin_on("rq", "redis", "work=5s socket_timeout=300ms", SizedFault::Cut);
+        assert!(seldom.lost_data_ms.is_some_and(|it| it.abs_diff(200) < 20));
+    }
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_waiter_that_curators_listener_interrupts_gives_up_its_old_node() {
-    for (interrupts, level) in [(false, Level::LosesData), (true, Level::Holds)] {
+    for (interrupts, level) in first(1, [(false, Level::LosesData), (true, Level::Holds)]) {
         let settings = format!(
             "sessionTimeoutMs=4000 work=10s lock.on_suspended=stops lock.interrupts_wait={interrupts}"
         );
@@ -293,7 +288,6 @@ fn a_waiter_that_curators_listener_interrupts_gives_up_its_old_node() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_client_that_rests_for_longer_than_the_idle_timeout_needs_no_fault() {
     for (setting, level) in [("", Level::LosesData), ("side_effect=Raise", Level::Holds)] {
         let settings = format!("work=3s backend.idle_session_timeout=5s {setting}");
@@ -302,9 +296,10 @@ fn a_client_that_rests_for_longer_than_the_idle_timeout_needs_no_fault() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_pause_before_the_first_renewal_ends_a_session_on_a_single_etcd() {
-    for (setting, sizes) in [("", 4_400..5_000), ("lock.first_renewal=0s", 12_000..14_000)] {
+    for (setting, sizes) in
+        first(1, [("", 4_400..5_000), ("lock.first_renewal=0s", 12_000..14_000)])
+    {
         let settings = format!("WithTTL=20 work=30s backend.servers=1 {setting}");
         let pause = margin_on("etcd", "", &settings, SizedFault::Pause).lost_data_ms;
         assert!(pause.is_some_and(|it| sizes.contains(&it)), "{setting}: {pause:?}");
@@ -312,7 +307,6 @@ fn a_pause_before_the_first_renewal_ends_a_session_on_a_single_etcd() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_client_of_consul_without_an_agent_takes_a_grant_that_a_cut_has_delayed() {
     let cut = |agent| {
         let lock = "SessionTTL=10s on_lost=goes-on health_check=false work=3s backend.servers=1";
@@ -323,7 +317,6 @@ fn a_client_of_consul_without_an_agent_takes_a_grant_that_a_cut_has_delayed() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_session_of_consul_without_an_agent_ends_with_the_health_of_its_server() {
     let level = |check| {
         let lock = "SessionTTL=120s lock_delay=1s on_lost=goes-on work=20s agent=false";
@@ -334,11 +327,11 @@ fn a_session_of_consul_without_an_agent_ends_with_the_health_of_its_server() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_sequence_token_loses_data_if_the_parent_is_a_container() {
-    for (lock, token, loses) in
-        [("curator", "sequence", true), ("curator", "czxid", false), ("kazoo", "sequence", false)]
-    {
+    for (lock, token, loses) in first(
+        1,
+        [("curator", "sequence", true), ("curator", "czxid", false), ("kazoo", "sequence", false)],
+    ) {
         let settings = format!("lock.token={token} shop.fencing=reads-and-writes work=2s");
         let asked = question(lock, "", &settings).unwrap();
         let margins = searched_to(Depth::Pair, &asked, &["pause"], "").margins;

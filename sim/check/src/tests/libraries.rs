@@ -1,6 +1,7 @@
 //! The entries of the catalogue behave as the real libraries do.
 
 use fencepost_core::note::Note;
+use fencepost_scale::first;
 
 use super::*;
 
@@ -23,7 +24,6 @@ fn assert_cured(lock: &str, settings: &str, case: &str, failure: Level, change: 
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn django_pglock_runs_its_block_after_a_time_out_unless_it_raises() {
     for limit in ["backend.lock_timeout=1s", "timeout=1", "timeout=0"] {
         let settings = format!("{limit} work=2s");
@@ -32,7 +32,6 @@ fn django_pglock_runs_its_block_after_a_time_out_unless_it_raises() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn rails_stores_a_stale_write_on_a_new_connection_unless_the_lock_is_of_the_transaction() {
     let killed = |lock, change| {
         case_level(lock, &offered(lock, "work=2s", change).expect(change), "server-killed")
@@ -43,7 +42,6 @@ fn rails_stores_a_stale_write_on_a_new_connection_unless_the_lock_is_of_the_tran
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn only_the_keepalives_of_a_pooler_reach_the_clients_behind_it() {
     let (lock, pooled) = ("pg_advisory_lock", "backend.pooler=session work=2s");
     let of_server =
@@ -71,9 +69,8 @@ fn a_wait_for_a_row_outlasts_its_lock_timeout_while_other_clients_update_the_row
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn quartz_starts_a_running_job_again_after_a_long_outage_of_its_database() {
-    for work in ["work=60s", "work=61s", "work=2m"] {
+    for work in first(1, ["work=60s", "work=61s", "work=2m"]) {
         assert_eq!(case_level("quartz", work, "long-outage"), Level::LosesData, "{work}");
     }
     let outage =
@@ -89,7 +86,7 @@ fn quartz_starts_a_running_job_again_after_a_long_outage_of_its_database() {
     let hikari = offered("quartz", "work=60s", "HikariCP").unwrap();
     let lock = question("quartz", "", &hikari).unwrap().scenario.lock;
     assert_eq!(twice(&outage.clone().but(|s| s.lock = lock)), 0);
-    let report = answered("quartz", "", &hikari, "");
+    let report = searched(&question("quartz", "", &hikari).unwrap(), &["long-outage"], "");
     let run =
         report.cases.iter().find(|it| it.name == "long-outage").unwrap().run.as_ref().unwrap();
     assert!(twice(run) > 0 && run.shop.lock_use.rivals_after > run.faults[0].length.unwrap());
@@ -97,7 +94,6 @@ fn quartz_starts_a_running_job_again_after_a_long_outage_of_its_database() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn quartz_declares_a_node_failed_whose_check_in_met_a_short_restart() {
     assert_eq!(case_level("quartz", "work=60s", "server-killed"), Level::LosesData);
 }
@@ -108,28 +104,26 @@ fn quartz_without_a_cluster_has_no_lock() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn kazoo_seldom_comes_back_after_its_session_when_an_outage_was_shorter_than_that() {
     assert_eq!(case_on("kazoo", "", "lease=20s work=60s", "server-killed"), Level::LosesData);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn kazoo_comes_back_after_its_session_when_an_outage_was_long() {
     assert_cured("kazoo", "work=60s", "long-outage", Level::LosesData, "a reconnect");
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn callers_of_dynamodb_that_do_not_wait_never_got_the_lock_of_a_dead_holder_before_1_3() {
     let old = "shouldSkipBlockingWait=true version=1.2.0 work=2s";
     assert_cured("dynamodb", old, "holder-killed", Level::GetsStuck, "lock client 1.3.0");
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_default_laravel_locks_in_the_database_by_the_clocks_of_its_clients() {
-    let report = answered("cache::lock", "", "seconds=10 work=2s", "");
+    let report = narrowed("cache::lock", "seconds=10 work=2s", &["clock", "server-killed"])
+        .troubles(&mut go_on)
+        .unwrap();
     assert_eq!((report.servers, level(&report.cases, "server-killed")), ("rows", Level::Holds));
     let clock = report.margins.iter().find(|it| it.fault == "clock").unwrap();
     assert!(clock.breaks_from().is_some_and(|it| (7_900..8_400).contains(&it)), "{clock:?}");
@@ -137,18 +131,18 @@ fn a_default_laravel_locks_in_the_database_by_the_clocks_of_its_clients() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_holder_that_is_not_told_of_its_loss_is_one_of_two_on_several_servers_too() {
-    for (lock, lease) in [("redlock.net", "expiryTime=4s"), ("distributedlock.redis", "Expiry=4s")]
+    for (lock, lease) in
+        first(1, [("redlock.net", "expiryTime=4s"), ("distributedlock.redis", "Expiry=4s")])
     {
-        let report = answered(lock, "", &format!("{lease} work=10s"), "");
+        let report =
+            searched(&question(lock, "", &format!("{lease} work=10s")).unwrap(), &["cut"], "");
         let cut = report.margins.iter().find(|it| it.fault == "cut").unwrap();
         assert!(cut.two_holders_ms.is_some_and(|it| it < 5_000), "{lock}: {cut:?}");
     }
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn aioredlock_extends_its_lease_and_pottery_does_not() {
     assert_eq!(case_level("aioredlock", "work=12s", "no-fault"), Level::Holds);
     assert_eq!(case_level("pottery", "work=12s", "no-fault"), Level::LosesData);
@@ -218,7 +212,6 @@ fn defaults_and_options_are_those_of_the_libraries() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_long_time_out_hides_no_failover_of_a_cluster() {
     for case in ["master-dies-replica-behind", "master-cut-off"] {
         assert_eq!(
@@ -235,9 +228,8 @@ fn a_long_time_out_hides_no_failover_of_a_cluster() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_holder_that_stops_at_a_failed_renewal_still_loses_data_near_the_end_of_its_hold() {
-    for case in ["server-killed", "server-power-loss", "long-outage"] {
+    for case in first(1, ["server-killed", "server-power-loss", "long-outage"]) {
         assert_eq!(
             case_on("redis-semaphore-mutex", "redis", "work=60s", case),
             Level::LosesData,
@@ -247,23 +239,22 @@ fn a_holder_that_stops_at_a_failed_renewal_still_loses_data_near_the_end_of_its_
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_rival_that_asks_seldom_hides_no_outage() {
     assert_eq!(case_on("rq-2.10", "sentinel", "", "long-outage"), Level::LosesData);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_cut_off_leader_outlasts_a_long_session() {
     assert_eq!(case_on("curator", "zookeeper", "work=120s", "master-cut-off"), Level::LosesData);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn keepalives_need_a_user_timeout_for_a_host_that_dies_at_its_grant() {
     let keepalives = "work=2s backend.tcp_keepalives_idle=10s backend.tcp_keepalives_interval=1s";
     let host_lost = |more: &str| {
-        let check = check_of("django-pglock", "", &format!("{keepalives} {more}"), "").seeds(0..0);
+        let check =
+            narrowed("django-pglock", &format!("{keepalives} {more}"), &["holder-host-lost"])
+                .seeds(0..0);
         let cases = check.troubles(&mut |_| ControlFlow::Continue(())).unwrap().cases;
         let case = cases.into_iter().find(|it| it.name == "holder-host-lost").unwrap();
         (case.level, case.blocked_ms / 1_000)
@@ -273,7 +264,6 @@ fn keepalives_need_a_user_timeout_for_a_host_that_dies_at_its_grant() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn two_masters_can_give_out_the_same_token() {
     let settings = "backend.persistence=aof-always work=2s shop.fencing=reads-and-writes";
     let found = searched(
@@ -285,7 +275,6 @@ fn two_masters_can_give_out_the_same_token() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_newer_etcd_survives_a_paused_waiter_and_a_hanging_disk() {
     let old = "version=etcd-3.4 WithTTL=20 work=40s";
     assert_cured("etcd", old, "waiter-paused", Level::LosesData, "etcd 3.6");
@@ -295,11 +284,10 @@ fn the_newer_etcd_survives_a_paused_waiter_and_a_hanging_disk() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_client_of_etcd_needs_pings_to_leave_a_silent_member() {
     // The death can also swallow the first renewal of a session. So the holder has to watch its session too.
     for (lock, settings) in
-        [("etcd", "WithTTL=30 work=60s"), ("concurrency.Election", "WithTTL=30")]
+        first(1, [("etcd", "WithTTL=30 work=60s"), ("concurrency.Election", "WithTTL=30")])
     {
         let watches = format!("{settings} lock.on_lost=stops");
         let pings = offered(lock, &watches, "client pings").unwrap();
@@ -309,7 +297,6 @@ fn a_client_of_etcd_needs_pings_to_leave_a_silent_member() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_write_that_compares_the_key_in_etcd_needs_a_linearizable_read() {
     let stale = "WithTTL=10 work=200ms lock.stock_in=database lock.compares_key=true \
                  lock.serializable_reads=true";
@@ -317,21 +304,22 @@ fn a_write_that_compares_the_key_in_etcd_needs_a_linearizable_read() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_lock_that_needs_all_servers_is_stuck_while_one_stays_down() {
     assert_eq!(case_on("redisson-multilock", "", "work=1s", "server-down"), Level::GetsStuck);
     assert_eq!(case_on("redsync", "independent", "work=1s", "server-down"), Level::Holds);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_case_names_the_condition_of_its_failure() {
-    for (lock, settings, case, expected) in [
-        ("kazoo", "work=60s", "server-killed", Some("2 of 3 servers down for 9.5 s")),
-        ("redsync", "work=4s", "server-killed", None),
-        ("aioredlock", "work=1s", "server-down", Some("if the server is silent")),
-        ("redlock-4", "work=1s", "server-down", None),
-    ] {
+    for (lock, settings, case, expected) in first(
+        2,
+        [
+            ("aioredlock", "work=1s", "server-down", Some("if the server is silent")),
+            ("redlock-4", "work=1s", "server-down", None),
+            ("kazoo", "work=60s", "server-killed", Some("2 of 3 servers down for 9.5 s")),
+            ("redsync", "work=4s", "server-killed", None),
+        ],
+    ) {
         let found = searched(&question(lock, "", settings).unwrap(), &[case], "");
         let case = found.cases.iter().find(|it| it.name == case).unwrap();
         assert!(case.level >= Level::GetsStuck, "{lock}");

@@ -1,12 +1,13 @@
 //! The user's own limits, and what is not judged.
 
+use fencepost_scale::{first, is_nightly};
+
 use super::*;
 
 const DURABLE: &str = "timeout=15 work=2s backend.persistence=aof-always";
 const LIMITS: &str = "pause=4s,cut=4s,clock=1s,late-write=2s";
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_lock_holds_within_limits_until_a_change_uses_up_the_room() {
     let report = answered("redis-py", "", DURABLE, LIMITS);
     assert_eq!((report.level, report.safe), (Level::Holds, Some(true)), "{}", report.answer());
@@ -16,16 +17,17 @@ fn a_lock_holds_within_limits_until_a_change_uses_up_the_room() {
         report.answer()
     );
     assert!(report.random.runs > 50, "{}", report.random.runs);
-    let shorter = answered("redis-py", "", &format!("{DURABLE} timeout=5.9"), LIMITS);
-    assert_eq!((shorter.level, shorter.margins[0].level), (Level::LosesData, Level::LosesData));
-    let without_one = answered("redis-py", "", DURABLE, "pause=4s,cut=4s,clock=1s");
-    assert_eq!(without_one.level, Level::LosesData, "a write may be late by any time");
+    if is_nightly() {
+        let shorter = answered("redis-py", "", &format!("{DURABLE} timeout=5.9"), LIMITS);
+        assert_eq!((shorter.level, shorter.margins[0].level), (Level::LosesData, Level::LosesData));
+        let without_one = answered("redis-py", "", DURABLE, "pause=4s,cut=4s,clock=1s");
+        assert_eq!(without_one.level, Level::LosesData, "a write may be late by any time");
+    }
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_case_that_never_happens_is_left_out() {
-    assert_eq!(answered("redis-py", "", "timeout=10 work=2s", LIMITS).level, Level::LosesData);
+    assert_eq!(case_on("redis-py", "", "timeout=15 work=2s", "server-killed"), Level::LosesData);
     let never = format!("{LIMITS},server-killed=never,server-power-loss=never");
     let report = answered("redis-py", "", "timeout=15 work=2s", &never);
     assert!(report.cases.iter().all(|case| !case.name.starts_with("server-")));
@@ -58,7 +60,6 @@ fn the_answer_says_that_it_leaves_out_the_faults_of_a_file() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn limits_hide_no_deadlock_no_half_order_and_no_permit_that_ends_early() {
     let durable = "work=2s backend.persistence=aof-always";
     let with = |lock, more, names: &[&str]| {
@@ -74,12 +75,12 @@ fn limits_hide_no_deadlock_no_half_order_and_no_permit_that_ends_early() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_restart_harms_a_holder_that_is_slow_within_its_limits() {
     // A node of a cluster grants no lock for 2 s after its start. A holder that does not pause has finished by then.
-    for limits in
-        ["pause=3s,cut=0s,clock=0s,late-write=0s", "pause=0s,cut=0s,clock=0s,late-write=3s"]
-    {
+    for limits in first(
+        1,
+        ["pause=3s,cut=0s,clock=0s,late-write=0s", "pause=0s,cut=0s,clock=0s,late-write=3s"],
+    ) {
         let asked = question("redis-py", "redis-cluster", "timeout=15 work=2s").unwrap();
         let report =
             searched(&asked, &["pause", "late-write", "server-power-loss", "all-limits"], limits);
@@ -89,7 +90,6 @@ fn a_restart_harms_a_holder_that_is_slow_within_its_limits() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_full_memory_evicts_even_a_lock_that_is_held_briefly() {
     // Redis samples a few keys, and knows their ages only to the second.
     let settings = "timeout=30 work=100ms backend.maxmemory_policy=allkeys-lru";
@@ -124,9 +124,8 @@ fn the_nearest_model_of_a_managed_service_has_its_default_policy() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_volatile_policy_evicts_only_a_lock_with_a_lease() {
-    for on in ["redis", "cluster"] {
+    for on in first(1, ["redis", "cluster"]) {
         for (lease, expected) in [("timeout=15", Level::LosesData), ("", Level::Holds)] {
             let settings = format!("{lease} work=2s backend.maxmemory_policy=volatile-lru");
             assert_eq!(case_on("redis-py", on, &settings, "eviction"), expected, "{on} {lease}");
@@ -135,13 +134,13 @@ fn a_volatile_policy_evicts_only_a_lock_with_a_lease() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_nearest_model_of_a_managed_service_has_a_verdict_in_each_case() {
     let services = ["elasticache", "azure", "memorystore", "memorydb", "upstash"];
     let models =
         std::collections::BTreeSet::from_iter(services.into_iter().flat_map(nearest_models));
-    for (on, settings) in models {
-        let report = answered("redis-py", &on, &format!("timeout=15 work=2s {settings}"), "");
+    for (on, settings) in first(1, models) {
+        let check = check_of("redis-py", &on, &format!("timeout=15 work=2s {settings}"), "");
+        let report = check.seeds(0..0).troubles(&mut go_on).unwrap();
         assert_eq!(report.level, Level::LosesData, "{on} {settings}");
         for case in &report.cases {
             assert_ne!(case.level, Level::NotJudged, "{on} {settings}: {}", case.name);
@@ -184,17 +183,19 @@ fn the_limits_of_a_file_shorten_the_faults_of_a_hunt() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn limits_that_add_up_to_more_than_the_lease_do_not_pass() {
-    let report = answered("redis-py", "", DURABLE, "pause=4s,cut=4s,clock=8s,late-write=2s");
+    let report = searched(
+        &question("redis-py", "", DURABLE).unwrap(),
+        &["pause", "cut", "clock", "late-write", "all-limits"],
+        "pause=4s,cut=4s,clock=8s,late-write=2s",
+    );
     assert!(report.margins.iter().all(|margin| margin.level == Level::Holds));
     assert_eq!(level(&report.cases, "all-limits"), Level::LosesData);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn faults_add_up_in_other_orders_and_on_other_nodes_too() {
-    for (lock, settings, limits) in [
+    let cases = [
         // The grant comes 3 s late.
         ("redis-py", "timeout=10 work=2s", LIMITS),
         // The grant is 4.5 s late, and within the client's time-out.
@@ -209,7 +210,8 @@ fn faults_add_up_in_other_orders_and_on_other_nodes_too() {
         // The write leaves before the holder learns of the cut. A cut without a limit may have any size.
         ("curator", "work=20s lock.on_suspended=stops", "pause=5s,late-write=20s"),
         ("client-go", "", "pause=3s,late-write=6s,cut=60s"),
-    ] {
+    ];
+    for (lock, settings, limits) in first(1, cases) {
         let names = ["pause", "cut", "clock", "late-write", "all-limits"];
         let report = searched(&question(lock, "", settings).unwrap(), &names, limits);
         assert!(report.margins.iter().all(|margin| margin.level == Level::Holds), "{lock}");
@@ -218,10 +220,10 @@ fn faults_add_up_in_other_orders_and_on_other_nodes_too() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn to_rule_out_long_outages_hides_no_shorter_one() {
     let settings = "work=60s backend.persistence=aof-always";
-    let cases = answered("redisson", "", settings, "long-outage=never").cases;
+    let asked = question("redisson", "", settings).unwrap();
+    let cases = searched(&asked, &["server-power-loss"], "long-outage=never").cases;
     assert_eq!(level(&cases, "server-power-loss"), Level::LosesData);
 }
 
@@ -271,11 +273,10 @@ fn brief(report: &CheckReport) -> String {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn an_eviction_policy_counts_under_any_limits_until_the_user_excludes_it() {
     const NAMED: &str = "Your `maxmemory-policy` can evict the lock.";
     let settings = "timeout=30 work=100ms backend.maxmemory_policy=allkeys-lru";
-    for assumed in ["everyday", "pause=1s,cut=1s,clock=1s,late-write=1s,outages=never"] {
+    for assumed in first(1, ["everyday", "pause=1s,cut=1s,clock=1s,late-write=1s,outages=never"]) {
         let report = answered("redis-py", "redis", settings, assumed);
         assert_eq!(report.level, Level::LosesData);
         assert!(brief(&report).contains(NAMED), "{}", brief(&report));

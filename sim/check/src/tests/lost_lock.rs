@@ -2,6 +2,7 @@
 
 use std::ops::RangeInclusive;
 
+use fencepost_scale::every;
 use fencepost_world::judge::{HoldEnd, holds};
 
 use super::*;
@@ -25,7 +26,6 @@ fn last_retransmission(left: u64) -> u64 {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn client_go_gives_up_after_its_last_try_before_the_renew_deadline() {
     for (settings, last_try) in [
         ("", 10_000 - 2_000),
@@ -53,7 +53,6 @@ fn a_curator_leader_stops_at_any_restart() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_curator_session_lasts_as_long_as_its_timeout_allows() {
     // The client pings after a third of the 40 s. TCP's waits and the servers' ticks move the margin by up to 2 s.
     assert_within(&found("curator", ""), 26_667 - 2_000..=26_667 + 2_000);
@@ -63,7 +62,6 @@ fn a_curator_session_lasts_as_long_as_its_timeout_allows() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_lease_of_etcd_ends_if_tcp_sends_the_renewal_too_late() {
     // The renewal is due with 6.5 s left. TCP sends it again after 3.3 s, and next after 6.7 s.
     assert_within(&found("etcd", "WithTTL=10 lock.first_renewal=0s"), 3_300..=3_400);
@@ -82,7 +80,6 @@ fn a_limit_for_outages_judges_one_client() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn one_client_has_to_get_its_lock_again() {
     let settings = "clients=1 lock.on_suspended=goes-on version=5.4";
     let report = advice::advised(&check_of("leaderlatch", "", settings, "outage=10s"));
@@ -95,7 +92,6 @@ fn one_client_has_to_get_its_lock_again() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn monitor_retries_keep_the_lock_through_the_loss_of_one_server() {
     let one = |settings| {
         level(&answered("consul", "", settings, "outage=5s").cases, LostLock::OF_ONE_SERVER)
@@ -107,10 +103,9 @@ fn monitor_retries_keep_the_lock_through_the_loss_of_one_server() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_judge_sees_each_loss_that_the_check_reports_for_one_client() {
     let mut wrong = Vec::new();
-    for lock in known_locks() {
+    for lock in every(12, known_locks()) {
         let Ok(asked) = question(&lock.name, "", "clients=1") else { continue };
         let check = Check::new(asked).rates(false).assume("outage=1h".parse().unwrap());
         let report = check.troubles(&mut |_| ControlFlow::Continue(())).unwrap();
@@ -184,15 +179,16 @@ fn a_loss_that_no_run_can_blame_on_an_outage_is_not_judged() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_lock_that_does_not_renew_has_no_such_margin() {
-    let report = answered("redis-py", "", "timeout=10s work=2s", "");
+    let report = check_of("redis-py", "", "timeout=3s work=1s", "")
+        .seeds(0..0)
+        .troubles(&mut go_on)
+        .unwrap();
     assert_eq!((&report.lost_lock, report.run("lost-lock")), (&None, None));
     assert!(!serde_json::to_string(&report).unwrap().contains("lost_lock"));
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_cures_show_the_longer_outage_and_the_longer_wait() {
     let report = check_of("client-go", "", "", "").run().unwrap();
     assert_fits_terminal(&report);

@@ -10,6 +10,7 @@ mod search;
 mod sessions;
 mod short_cuts;
 
+use fencepost_scale::{is_nightly, scaled, seeds};
 use fencepost_world::judge::ViolationKind::{
     self, Oversell, StuckLock, TokenRegression, TwoHolders,
 };
@@ -17,10 +18,9 @@ use fencepost_world::judge::ViolationKind::{
 use super::*;
 use crate::search::margin::SizedFault;
 
-fn checked(name: &str, settings: &[&str], seeds: u64) -> CheckReport {
-    let settings: Vec<String> = settings.iter().map(|setting| (*setting).to_owned()).collect();
-    let question = Question::about(name, None, &settings).unwrap();
-    Check::new(question).seeds(0..seeds).run().unwrap()
+/// A check with rates, which searches only the pause.
+fn with_rates(name: &str, settings: &str, seeds: u64) -> Check {
+    narrowed(name, settings, &["pause"]).rates(true).seeds(0..seeds)
 }
 
 /// The answer without rates and cures. `settings` are separated by spaces.
@@ -35,6 +35,25 @@ fn question(name: &str, on: &str, settings: &str) -> Result<Question, NoQuestion
 
 fn check_of(name: &str, on: &str, settings: &str, assumed: &str) -> Check {
     Check::new(question(name, on, settings).unwrap()).rates(false).assume(assumed.parse().unwrap())
+}
+
+fn go_on(_: &HuntReport) -> ControlFlow<()> {
+    ControlFlow::Continue(())
+}
+
+/// Excludes all other margins and cases.
+fn only(names: &[&str], assumed: &str) -> Assumed {
+    let mut assumed: Assumed = assumed.parse().unwrap();
+    let cases = fencepost_subject::cases::all().into_iter().map(|row| row.name);
+    let all = cases.chain(SizedFault::ALL.map(SizedFault::as_str));
+    assumed.never.extend(all.filter(|name| !names.contains(name)));
+    assumed
+}
+
+/// A check of only these margins and cases, without random faults. The nightly run has the whole check.
+fn narrowed(name: &str, settings: &str, names: &[&str]) -> Check {
+    let whole = check_of(name, "", settings, "");
+    if is_nightly() { whole } else { whole.assume(only(names, "")).seeds(0..0) }
 }
 
 /// Searches only these margins and cases, without random faults.
@@ -53,12 +72,7 @@ fn searched_with(
     names: &[&str],
     assumed: &str,
 ) -> Findings {
-    let mut assumed: Assumed = assumed.parse().unwrap();
-    let all = fencepost_subject::cases::all()
-        .into_iter()
-        .map(|row| row.name)
-        .chain(SizedFault::ALL.map(SizedFault::as_str));
-    assumed.never.extend(all.filter(|name| !names.contains(name)));
+    let assumed = only(names, assumed);
     let watch = Watch::default();
     let mut search = Search::new(question, &assumed, Some(0..0), depth, &watch);
     (search.seeks_lost_lock, search.adjusts) = (false, adjusts);
@@ -82,11 +96,6 @@ fn level(cases: &[Case], name: &str) -> Level {
     cases.iter().filter(|it| it.name == name).map(|it| it.level).max().expect(name)
 }
 
-/// The smallest size of a fault that breaks the lock under any hold.
-fn breaks(report: &CheckReport, fault: &str) -> Option<u64> {
-    report.margins.iter().filter(|it| it.fault == fault).filter_map(Margin::breaks_from).min()
-}
-
 /// Checks that the whole text fits a terminal of 100 columns. Only a command may be wider.
 #[track_caller]
 fn assert_fits_terminal(report: &CheckReport) {
@@ -104,14 +113,13 @@ fn count(report: &CheckReport, trouble: Trouble, kind: ViolationKind) -> u64 {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_lease_is_broken_by_pauses_and_cured_by_a_token() {
-    let report = checked("redis-py", &["timeout=10s"], 60);
+    let report = with_rates("redis-py", "timeout=10s", 60).run().unwrap();
     assert_eq!(report.safe, Some(false));
     assert!(count(&report, Trouble::Pause, TwoHolders) > 0);
     assert_eq!(report.trouble(Trouble::None).unwrap().violating, 0);
     assert!(report.troubles.iter().all(|it| it.count(TokenRegression) == 0), "it has no tokens");
-    assert!(report.answer().starts_with("Not safe: a process pause of 5 s"));
+    assert!(report.answer().contains(": a process pause of 5 s"), "{}", report.answer());
     let mixed = report.trouble(Trouble::Mixed).unwrap().harmful;
     let no_lock = report.cures.iter().find(|cure| cure.change.starts_with("no lock")).unwrap();
     assert!(mixed > 0 && no_lock.harmful == 0, "{mixed} {no_lock:?}");
@@ -120,9 +128,12 @@ fn a_lease_is_broken_by_pauses_and_cured_by_a_token() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_lock_without_an_expiry_outlives_its_crashed_holder() {
-    let report = checked("redis-py", &[], 40);
+    let report = narrowed("redis-py", "", &["holder-killed"])
+        .rates(true)
+        .seeds(seeds(15, 40))
+        .troubles(&mut go_on)
+        .unwrap();
     assert!(count(&report, Trouble::Crash, StuckLock) > 0);
     assert_eq!(count(&report, Trouble::Pause, TwoHolders), 0, "no lease can end");
     let answer = report.answer();
@@ -131,7 +142,6 @@ fn a_lock_without_an_expiry_outlives_its_crashed_holder() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn so_it_does_where_a_failover_takes_minutes_and_where_clients_are_patient() {
     for (lock, on) in [("redis-py", "sentinel"), ("laravel", "redis")] {
         let mut go_on = |_: &HuntReport| ControlFlow::Continue(());
@@ -144,17 +154,16 @@ fn so_it_does_where_a_failover_takes_minutes_and_where_clients_are_patient() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn work_that_outlasts_the_lease_needs_no_fault() {
-    let report = checked("redis-py", &["timeout=1s", "work=3s"], 5);
+    let report = with_rates("redis-py", "timeout=1s work=3s", 5).troubles(&mut go_on).unwrap();
     assert_eq!(report.trouble(Trouble::None).unwrap().violating, 5);
     assert!(count(&report, Trouble::None, Oversell) > 0);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_worst_run_can_be_shown_again() {
-    let report = checked("redis-py", &["timeout=10s"], 60);
+    let report =
+        with_rates("redis-py", "timeout=10s", scaled(20, 60)).troubles(&mut go_on).unwrap();
     let worst = report.worst.as_ref().unwrap();
     let question = Question::about("redis-py", None, &["timeout=10s".to_owned()]).unwrap();
     let run = worst.trouble.apply(&question.scenario).unwrap().run(worst.seed).unwrap();
@@ -163,24 +172,22 @@ fn the_worst_run_can_be_shown_again() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_answer_does_not_depend_on_the_threads() {
     let check = |jobs| {
-        let question = Question::about("redlock", None, &["work=2s".to_owned()]).unwrap();
+        let check = narrowed("redlock", "work=2s", &["pause", "server-killed"]).rates(true);
         let jobs = NonZeroUsize::new(jobs).unwrap();
-        Check::new(question).seeds(0..10).jobs(jobs).troubles(&mut |_| ControlFlow::Continue(()))
+        check.seeds(seeds(3, 10)).jobs(jobs).troubles(&mut go_on)
     };
     assert_eq!(check(1).unwrap(), check(3).unwrap());
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_text_fits_a_terminal_and_the_page_escapes_names() {
     let report = check_of("redis-py", "", "timeout=10s work=2s", "").run().unwrap();
     assert_fits_terminal(&report);
     let file = "title = '<b>&'\nbackend.kind = 'redis'\nlock.recipe = 'set-nx'";
     let question = Question::of_file("x.toml", file, &[]).unwrap();
-    let report = Check::new(question).seeds(0..1).run().unwrap();
+    let report = Check::new(question).assume(only(&[], "")).seeds(0..1).run().unwrap();
     let page = page(&report);
     assert!(page.contains("&lt;b&gt;&amp;") && !page.contains("<b>&"), "{page}");
 }

@@ -28,7 +28,6 @@ fn both_runs(on: &str, settings: &str, faults: Vec<Fault>) -> (Outcome, Outcome)
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn clients_do_the_same_whether_watchers_rest_or_not() {
     for on in ["sentinel", "cluster"] {
         let base = question("redis-py", on, "").unwrap().scenario;
@@ -60,7 +59,6 @@ fn clients_do_the_same_whether_watchers_rest_or_not() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn watchers_rest_beside_a_slow_link_only_if_its_server_is_dead() {
     let saved = |slow: &str| {
         let groups = Groups { one: vec![slow.to_owned()], other: vec!["redis-3".to_owned()] };
@@ -76,7 +74,6 @@ fn watchers_rest_beside_a_slow_link_only_if_its_server_is_dead() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn watchers_stay_awake_where_a_client_could_notice_their_rest() {
     for (on, settings) in [
         ("sentinel", "backend.down_after=1s"),
@@ -101,7 +98,6 @@ fn a_client_that_waits_for_a_replica_notices_a_rest() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn with_a_rival_that_waits_for_a_replica_each_failure_shows_in_its_whole_run() {
     let asked =
         question("redis-py", "sentinel", "timeout=60 work=30s lock.wait_replicas=1").unwrap();

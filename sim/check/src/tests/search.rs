@@ -1,5 +1,7 @@
 //! The search itself: failures that only some moments show, the groups, and the budget.
 
+use fencepost_scale::{first, is_nightly};
+
 use super::*;
 
 fn lost_data(lock: &str, on: &str, settings: &str, fault: SizedFault) -> u64 {
@@ -11,13 +13,12 @@ fn groups(report: &CheckReport) -> Vec<(&str, Level)> {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_margin_meets_a_waiting_client_a_new_session_and_a_release() {
     use SizedFault::{Cut, Pause};
     let keepalives = "work=1s lock.stock_in=database backend.tcp_keepalives_idle=10s \
                       backend.tcp_keepalives_interval=1s backend.tcp_user_timeout=19s";
     let mut wrong = Vec::new();
-    for (lock, on, settings, fault, most_ms) in [
+    let cases = [
         // The client stops just after it has opened its session.
         ("etcd", "", "work=45s", Pause, 6_010),
         ("etcd", "", "work=70s", Pause, 6_010),
@@ -45,7 +46,8 @@ fn a_margin_meets_a_waiting_client_a_new_session_and_a_release() {
             Cut,
             52_000,
         ),
-    ] {
+    ];
+    for (lock, on, settings, fault, most_ms) in first(1, cases) {
         let found = lost_data(lock, on, settings, fault);
         wrong.extend((found > most_ms).then(|| format!("{lock}: {found}, not {most_ms}")));
     }
@@ -53,7 +55,6 @@ fn a_margin_meets_a_waiting_client_a_new_session_and_a_release() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_cut_also_meets_the_requests_for_a_stock_on_the_locks_server() {
     let settings = "work=1s backend.tcp_keepalives_idle=10s backend.tcp_keepalives_interval=1s backend.tcp_user_timeout=19s";
     let found = margin_on("django-select-for-update", "", settings, SizedFault::Cut).two_holders_ms;
@@ -61,7 +62,6 @@ fn a_cut_also_meets_the_requests_for_a_stock_on_the_locks_server() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_cut_also_meets_a_session_that_has_been_idle() {
     let settings = "work=1s clients=3 backend.tcp_keepalives_idle=10s backend.tcp_keepalives_interval=1s backend.tcp_user_timeout=19s";
     let found = lost_data("django-pglock", "", settings, SizedFault::Cut);
@@ -69,7 +69,6 @@ fn a_cut_also_meets_a_session_that_has_been_idle() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_cut_within_the_limit_also_comes_while_a_server_is_still_missing() {
     let asked = question("curator-semaphore", "", "work=22500ms lease=15s clients=3").unwrap();
     let found = searched(&asked, &["cut", "master-dies", "all-limits"], "cut=7120ms");
@@ -79,7 +78,6 @@ fn a_cut_within_the_limit_also_comes_while_a_server_is_still_missing() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_reset_during_the_work_goes_unnoticed_if_the_locks_server_has_the_stock() {
     let settings = r#"work=200ms network.latency={min="1ms",max="5ms"}"#;
     for lock in ["django-select-for-update", "rails-with-lock"] {
@@ -88,7 +86,6 @@ fn a_reset_during_the_work_goes_unnoticed_if_the_locks_server_has_the_stock() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_run_goes_on_after_a_release_that_comes_many_grants_late() {
     let settings = "withoutOverlapping=1 work=3s lock.probe=reads";
     let found = margin_on("laravel-schedule", "redis", settings, SizedFault::Cut).lost_data_ms;
@@ -96,10 +93,9 @@ fn a_run_goes_on_after_a_release_that_comes_many_grants_late() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_shortest_work_of_a_job_decides_when_it_runs_twice() {
     for (work, from) in
-        [("12s", 12_000), ("1ms..12s", 5_000), ("0s..12s", 5_000), ("8s..12s", 8_000)]
+        first(2, [("12s", 12_000), ("1ms..12s", 5_000), ("0s..12s", 5_000), ("8s..12s", 8_000)])
     {
         let settings = format!("work={work} lease=30s job.every=30s lock.lock_at_least_for=5s");
         let found = searched(&question("shedlock-jdbc", "", &settings).unwrap(), &["pause"], "");
@@ -109,7 +105,6 @@ fn the_shortest_work_of_a_job_decides_when_it_runs_twice() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_clock_step_meets_the_renewals_at_several_phases() {
     let settings = "work=2s lease=20s clients=3";
     let found = margin_on("quartz", "", settings, SizedFault::Clock).lost_data_ms;
@@ -117,29 +112,29 @@ fn a_clock_step_meets_the_renewals_at_several_phases() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_retry_with_random_waits_can_bring_a_grant_after_its_session() {
     let settings = "sessionTimeoutMs=4000 maxLeases=1 work=200ms";
     let found = margin_on("curator-semaphore", "", settings, SizedFault::Cut).lost_data_ms;
     assert!(found.is_some_and(|it| it <= 4_000), "{found:?}");
-    assert_eq!(case_on("curator-semaphore", "", settings, "server-killed"), Level::LosesData);
+    if is_nightly() {
+        assert_eq!(case_on("curator-semaphore", "", settings, "server-killed"), Level::LosesData);
+    }
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn an_outage_can_end_while_the_sentinels_begin_a_failover() {
-    for settings in ["work=1500ms lease=15s", "work=200ms lease=4s backend.down_after=5s"] {
+    for settings in first(1, ["work=1500ms lease=15s", "work=200ms lease=4s backend.down_after=5s"])
+    {
         let found = case_on("redis-py", "sentinel", settings, "long-outage");
         assert_eq!(found, Level::LosesData, "{settings}");
     }
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_case_meets_every_kind_of_message_and_a_rival_that_comes_later() {
     let durable = "work=7s lease=10s backend.persistence=aof-always backend.down_after=5s";
     let mut wrong = Vec::new();
-    for (lock, on, settings, case) in [
+    let cases = [
         ("curator-leaderlatch", "", "lease=10s", "follower-cut-off"),
         ("redisson", "cluster", "work=12s lease=30s clients=3", "server-killed"),
         // The server has written a release, and ends before its answer. The client sends it again.
@@ -151,7 +146,8 @@ fn a_case_meets_every_kind_of_message_and_a_rival_that_comes_later() {
         // The first runs give only overlaps.
         ("rq-2.10", "sentinel", "", "planned-failover"),
         ("redlock.net", "sentinel", durable, "server-power-loss"),
-    ] {
+    ];
+    for (lock, on, settings, case) in first(1, cases) {
         wrong.extend((case_on(lock, on, settings, case) != Level::LosesData).then_some(lock));
     }
     assert!(wrong.is_empty(), "{wrong:?}");
@@ -166,7 +162,6 @@ fn a_reset_between_a_release_and_its_answer_frees_the_next_holders_lock() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_rival_whose_timer_has_another_phase_makes_a_margin_smaller() {
     let settings = "work=600ms lease=30s clients=3";
     let margin = margin_on("quartz", "rows", settings, SizedFault::Cut);
@@ -174,7 +169,6 @@ fn a_rival_whose_timer_has_another_phase_makes_a_margin_smaller() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_client_that_pauses_during_a_failover_gets_its_lock_from_the_old_master() {
     let asked = question(
         "redisson-read-write",
@@ -190,7 +184,6 @@ fn a_client_that_pauses_during_a_failover_gets_its_lock_from_the_old_master() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_split_brain_with_a_replica_on_each_side_defeats_wait() {
     let settings = "work=2s lock.wait_replicas=1 backend.min_replicas_to_write=1";
     let (asked, case) = (question("set-nx", "sentinel", settings).unwrap(), "master-cut-off");
@@ -222,7 +215,6 @@ fn a_killed_holder_frees_its_lock_before_its_late_write_arrives() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_groups_tell_locks_apart_and_everyday_judges_the_first_one_alone() {
     use Level::{GetsStuck, Holds, LosesData, NotJudged};
     let levels = |settings, assumed| {
@@ -236,12 +228,20 @@ fn the_groups_tell_locks_apart_and_everyday_judges_the_first_one_alone() {
     let leased = "timeout=10 work=2s";
     assert_eq!(levels(leased, ""), (LosesData, vec![Holds, LosesData, LosesData]));
     assert_eq!(levels(leased, "everyday"), (Holds, vec![Holds, NotJudged, NotJudged]));
-    assert_eq!(levels(leased, "everyday,pause=4s"), (Holds, vec![Holds, NotJudged, Holds]));
-    assert_eq!(levels(leased, "pause=9s,Everyday"), (LosesData, vec![Holds, NotJudged, LosesData]));
-    assert_eq!(levels("work=2s", "everyday"), (GetsStuck, vec![GetsStuck, NotJudged, NotJudged]));
-    // Only the sum breaks this lock. A wider limit must not move that failure out of its group.
-    assert_eq!(levels("timeout=4 work=1500ms", "everyday,pause=2s").1[0], LosesData);
-    assert_eq!(levels("timeout=3 work=2500ms", "").1[0], LosesData);
+    if is_nightly() {
+        assert_eq!(levels(leased, "everyday,pause=4s"), (Holds, vec![Holds, NotJudged, Holds]));
+        assert_eq!(
+            levels(leased, "pause=9s,Everyday"),
+            (LosesData, vec![Holds, NotJudged, LosesData])
+        );
+        assert_eq!(
+            levels("work=2s", "everyday"),
+            (GetsStuck, vec![GetsStuck, NotJudged, NotJudged])
+        );
+        // Only the sum breaks this lock. A wider limit must not move that failure out of its group.
+        assert_eq!(levels("timeout=4 work=1500ms", "everyday,pause=2s").1[0], LosesData);
+        assert_eq!(levels("timeout=3 work=2500ms", "").1[0], LosesData);
+    }
 }
 
 #[test]
@@ -272,7 +272,6 @@ fn a_search_in_which_no_client_waits_is_not_judged() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_search_that_ends_early_says_what_it_has_left_out() {
     // The base runs fit the limit, and a rival that polls through a long pause does not.
     let settings = "work=200ms backend.persistence=aof-always limits.events=3000";
@@ -293,10 +292,9 @@ fn a_search_that_ends_early_says_what_it_has_left_out() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_level_comes_before_the_answer_and_with_the_same_words() {
     let (mut early, options) = (None, TextOptions::default());
-    let check = check_of("redisson", "", "work=60s", "").jobs(NonZeroUsize::MIN);
+    let check = narrowed("redisson", "work=60s", &["pause"]).jobs(NonZeroUsize::MIN);
     let go_on = &mut |_: &HuntReport| ControlFlow::Continue(());
     let report =
         check.troubles_with_level(go_on, &mut |it| early = Some(head_text(it, &options))).unwrap();
@@ -304,14 +302,16 @@ fn the_level_comes_before_the_answer_and_with_the_same_words() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_groups_that_come_before_the_answer_lose_data_in_it() {
-    for (settings, assumed, expected) in [
-        ("timeout=3 work=1s", "", &["long-delays", "outages"][..]),
-        ("timeout=3 work=1s", "everyday,pause=1500ms,cut=0s,clock=0s,late-write=0s", &[]),
-        ("timeout=1.5 work=1s", "everyday", &["everyday"]),
-        ("timeout=1 work=2s", "", &["everyday"]),
-    ] {
+    for (settings, assumed, expected) in first(
+        1,
+        [
+            ("timeout=3 work=1s", "", &["long-delays", "outages"][..]),
+            ("timeout=3 work=1s", "everyday,pause=1500ms,cut=0s,clock=0s,late-write=0s", &[]),
+            ("timeout=1.5 work=1s", "everyday", &["everyday"]),
+            ("timeout=1 work=2s", "", &["everyday"]),
+        ],
+    ) {
         let (check, mut told) =
             (check_of("redis-py", "", settings, assumed).seeds(0..0), Vec::new());
         let go_on = &mut |_: &HuntReport| ControlFlow::Continue(());
@@ -327,7 +327,6 @@ fn the_groups_that_come_before_the_answer_lose_data_in_it() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_failover_that_outlasts_the_usual_work_is_found_with_the_work_that_it_needs() {
     let case = "master-dies-replica-behind";
     let found = searched(&question("redislock", "cluster", "").unwrap(), &[case], "");
@@ -339,9 +338,10 @@ fn a_failover_that_outlasts_the_usual_work_is_found_with_the_work_that_it_needs(
 
 /// While the replicas lag for longer than `WAIT` waits, nobody gets the lock. So the master does not die at a grant.
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_failover_that_never_came_is_not_blamed_for_a_wait() {
-    for (lock, settings) in [("set-nx", ""), ("conditional-update", "stock_in=redis-and-store")] {
+    for (lock, settings) in
+        first(1, [("set-nx", ""), ("conditional-update", "stock_in=redis-and-store")])
+    {
         let settings = format!("work=2s lock.wait_replicas=1 {settings}");
         let level = case_on(lock, "sentinel", &settings, "master-dies-replica-behind");
         assert_eq!(level, Level::Holds, "{lock}");
@@ -349,7 +349,6 @@ fn a_failover_that_never_came_is_not_blamed_for_a_wait() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_read_write_lock_is_blamed_for_half_an_order_only_if_the_user_has_two_stores() {
     let killed = |settings| case_on("kazoo-read-write", "", settings, "holder-killed");
     assert_eq!(
@@ -359,7 +358,6 @@ fn a_read_write_lock_is_blamed_for_half_an_order_only_if_the_user_has_two_stores
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_budget_bounds_the_cures_and_the_fix_and_the_answer_says_so() {
     let go_on = &mut |_: &HuntReport| ControlFlow::Continue(());
     let check = check_of("redis-py", "", "timeout=3 work=1s", "").seeds(0..0);
@@ -379,7 +377,6 @@ fn the_budget_bounds_the_cures_and_the_fix_and_the_answer_says_so() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_late_request_of_a_crashed_holder_is_a_write() {
     for (lock, settings) in
         [("redis-py", "work=2s"), ("redis-py", "timeout=3 work=2s"), ("redisson", "work=2s")]

@@ -1,6 +1,7 @@
 //! A check skips idle ticks and polls, and remembers its runs. No result may depend on that.
 
 use fencepost_faults::{Action, Fault, Start};
+use fencepost_scale::every;
 use fencepost_scenario::scenario::Outcome;
 use fencepost_search::Memory;
 use fencepost_world::history::{Event, History};
@@ -62,7 +63,6 @@ fn no_run_waits_for_a_stuck_lock_while_a_lag_keeps_every_client_from_it() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_run_is_the_same_without_its_idle_ticks() {
     for (lock, skipped) in [
         (("etcd", "", "WithTTL=15"), &[Role::Server][..]),
@@ -78,7 +78,6 @@ fn a_run_is_the_same_without_its_idle_ticks() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_run_is_the_same_without_its_refused_polls() {
     for (lock, skips_polls) in [
         (("redis-py", "redis", ""), true),
@@ -131,7 +130,6 @@ fn skipped_events_count_against_the_limit() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_search_from_the_memory_has_the_same_results_and_counts_the_same_runs() {
     let asked = question("redis-py", "", "timeout=3 work=1s shop.token_from=store").unwrap();
     let (assumed, memory) = (Assumed::default(), Memory::default());
@@ -147,7 +145,6 @@ fn a_search_from_the_memory_has_the_same_results_and_counts_the_same_runs() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_search_that_ends_above_a_level_has_the_cases_up_to_the_first_such_one() {
     let (asked, assumed) = (question("redis-py", "", "work=1s").unwrap(), Assumed::default());
     let levels = |ends_above| {
@@ -168,13 +165,12 @@ fn a_search_that_ends_above_a_level_has_the_cases_up_to_the_first_such_one() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_search_for_one_run_gives_that_of_the_whole_check() {
     let go_on = &mut |_: &HuntReport| ControlFlow::Continue(());
     let check = check_of("redis-py", "", "timeout=3 work=1s", "").seeds(0..0);
     let whole = check.troubles(go_on).unwrap();
     assert!(whole.run("holder-killed-late-write").is_some());
-    for name in whole.run_names() {
+    for name in every(3, whole.run_names()) {
         let part = check.for_run(&name, go_on).unwrap();
         assert_eq!(part.run(&name), whole.run(&name), "{name}");
         assert!(part.search.runs < whole.search.runs, "{name}");

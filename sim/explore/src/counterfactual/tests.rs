@@ -132,9 +132,9 @@ fn the_errors_are_those_of_the_file() {
 fn a_plan_that_no_longer_fits_is_an_error() {
     let random = RandomFaults::new(vec![FaultKind::Pause], 6);
     let sale = Scenario::default().but(|s| {
-        (s.shop.buyers, s.random_faults) = (9, Some(random));
+        (s.shop.buyers, s.random_faults) = (3, Some(random));
     });
-    let seed = (0..).find(|seed| sale.plan(*seed).iter().any(|f| f.action.nodes() == ["buyer-9"]));
+    let seed = (0..).find(|seed| sale.plan(*seed).iter().any(|f| f.action.nodes() == ["buyer-3"]));
     let fewer = sale.clone().but(|s| s.shop.buyers = 2);
     let not_run = Counterfactual::new(sale, fewer, seed.unwrap()).carry_out().unwrap_err();
     assert!(not_run.changed, "{not_run}");

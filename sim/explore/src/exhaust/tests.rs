@@ -13,7 +13,6 @@ fn one_piece() -> Scenario {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn one_fault_is_enough_on_one_redis_and_the_first_one_is_named() {
     let exhaust = Exhaust::of(one_piece(), 1).unwrap();
     let report = exhaust.run().unwrap();
@@ -30,7 +29,6 @@ fn one_fault_is_enough_on_one_redis_and_the_first_one_is_named() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn it_is_the_same_whatever_the_threads() {
     let race = one_piece().but(|s| (s.lock, s.backend) = (Recipe::None, None));
     let exhaust = Exhaust::of(race, 1).unwrap();
@@ -39,7 +37,6 @@ fn it_is_the_same_whatever_the_threads() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn its_parts_are_all_of_it() {
     let exhaust = Exhaust::of(one_piece(), 1).unwrap();
     let whole = exhaust.run().unwrap();
@@ -56,7 +53,6 @@ fn its_parts_are_all_of_it() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn what_was_broken_off_is_gone_on_with_and_comes_to_the_same() {
     // Long enough on one thread for `watch` to ask before the end.
     let exhaust = Exhaust::of(one_piece(), 1).unwrap().build("this").jobs(NonZeroUsize::MIN);
@@ -68,7 +64,6 @@ fn what_was_broken_off_is_gone_on_with_and_comes_to_the_same() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_race_needs_no_fault_and_the_conditional_update_stands_two() {
     let sale = |lock| {
         one_piece().but(|s| {
@@ -94,7 +89,6 @@ fn what_breaks_it_off_is_said() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_page() {
     let report = Exhaust::of(one_piece(), 1).unwrap().run().unwrap();
     insta::assert_snapshot!(text(&report));

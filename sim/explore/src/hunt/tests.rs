@@ -63,7 +63,6 @@ fn one_after_the_other(
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_report_is_the_same_on_any_number_of_threads() {
     let scenario = anything();
     let serial = one_after_the_other(&scenario, 5..205, |seed| scenario.run(seed));
@@ -83,7 +82,6 @@ fn the_report_is_the_same_on_any_number_of_threads() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_hunt_that_stops_at_the_first_reports_the_seeds_up_to_it() {
     let scenario = anything().but(|s| s.limits = Limits::default());
     let all = Hunt::new(scenario.clone(), 0..200).run().unwrap();
@@ -135,7 +133,6 @@ fn a_panic_in_a_model_is_a_finding() {
 }
 
 #[test]
-#[ignore = "the next test runs it and reads what it says"]
 fn panics_within_a_hunt_and_without() {
     let scenario = race();
     let on = |_: &HuntReport| ControlFlow::Continue(());
@@ -149,7 +146,7 @@ fn panics_within_a_hunt_and_without() {
 fn only_the_panics_of_a_hunt_are_kept_off_the_terminal() {
     let output = Command::new(std::env::current_exe().unwrap())
         .args(["--exact", "hunt::tests::panics_within_a_hunt_and_without"])
-        .args(["--include-ignored", "--nocapture"])
+        .args(["--nocapture"])
         .output()
         .unwrap();
     let said = String::from_utf8_lossy(&output.stderr);
@@ -158,7 +155,6 @@ fn only_the_panics_of_a_hunt_are_kept_off_the_terminal() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn whoever_watches_sees_it_grow_and_can_break_it_off() {
     let scenario = race();
     let mut seen = Vec::new();
@@ -177,7 +173,6 @@ fn whoever_watches_sees_it_grow_and_can_break_it_off() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_hunt_that_was_broken_off_goes_on_from_its_report_as_if_nothing_had_been() {
     let scenario = anything();
     let hunt = Hunt::new(scenario.clone(), 5..205);
@@ -224,7 +219,6 @@ fn a_hunt_goes_on_from_no_other_hunts_report() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_found_seed_replays_with_the_faults_that_were_drawn_for_it() {
     let scenario = anything().but(|s| s.limits = Limits::default());
     let report = Hunt::new(scenario.clone(), 0..200).run().unwrap();

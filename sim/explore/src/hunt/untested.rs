@@ -59,7 +59,7 @@ mod tests {
     fn a_hunt_without_faults_names_the_lines_that_add_some() {
         let (report, page, object) = hunted(Scenario::default());
         assert!(page.contains("\nresult    no fault was tried\n"), "{page}");
-        assert!(!page.contains("nothing was wrong"), "{page}");
+        insta::assert_snapshot!(page);
         assert_eq!(object["untested"], "no-fault-tried");
         assert!(report.is_as_expected());
         let lines = page.lines().skip_while(|line| !line.contains("[random_faults]")).take(2);

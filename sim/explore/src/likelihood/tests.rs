@@ -23,7 +23,6 @@ fn prefix(run: &Run, records: usize) -> Vec<u8> {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn before_the_point_every_future_is_the_run_and_from_there_each_is_another() {
     for name in ["hunts/single-redis.toml", "hunts/sentinel.toml", "hunts/redlock.toml"] {
         let scenario = corpus(name).but(|s| s.duration = std::time::Duration::from_secs(30));
@@ -50,7 +49,6 @@ fn before_the_point_every_future_is_the_run_and_from_there_each_is_another() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn what_has_begun_stays_and_what_has_not_is_drawn_anew() {
     let kinds = vec![FaultKind::Pause, FaultKind::Delay, FaultKind::ClockJump];
     let scenario = Scenario::default().but(|s| {
@@ -83,7 +81,6 @@ fn what_has_begun_stays_and_what_has_not_is_drawn_anew() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn before_anything_has_happened_the_rate_is_that_of_a_hunt() {
     let scenario = corpus("hunts/single-redis.toml");
     let seeds = 1_000;
@@ -98,7 +95,6 @@ fn before_anything_has_happened_the_rate_is_that_of_a_hunt() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn once_it_has_happened_it_has_happened_in_every_future() {
     let scenario = corpus("hunts/single-redis.toml");
     let seed = (0..).find(|seed| shows(&scenario.run(*seed).unwrap(), TwoHolders)).unwrap();

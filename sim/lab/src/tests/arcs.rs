@@ -122,7 +122,6 @@ fn a_miss_at_a_server_names_what_has_kept_the_lock() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_token_of_one_redis_does_not_solve_the_lesson_on_zookeeper() {
     let (begun, token) = walk("sessions").remove(3);
     let token = Vec::from_iter(begun.iter().chain(&token).map(String::as_str));
@@ -187,12 +186,12 @@ fn the_lesson_on_zookeeper_begins_with_a_dead_leader_that_loses_no_lock() {
     for words in
         ["The leader zk-3 waits until a majority", "zk-3 loses power", "It has the lock of buyer-1"]
     {
-        assert!(story.contains(words) && !story.contains("still believes"), "{words}: {story}");
+        assert!(story.contains(words), "{words}: {story}");
     }
+    insta::assert_snapshot!(story);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn persistence_does_not_cure_the_fault_that_breaks_wait() {
     let story = story("failover", 4, &["backend.persistence=aof-always"]);
     for words in ["redis-2 has got a copy", "redis-3 is promoted", "sold 2 items"] {

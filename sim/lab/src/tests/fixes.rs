@@ -1,6 +1,7 @@
 //! The search of a fix, the way to the next task, and the conclusion.
 
 use fencepost_lessons::lessons;
+use fencepost_scale::{every, first};
 use fencepost_scenario::scenario::{Recipe, Scenario};
 use rayon::prelude::*;
 use serde_json::{Value, json};
@@ -46,18 +47,16 @@ fn a_fix_is_not_solved_before_its_search() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_lock_without_a_token_does_not_solve_the_flash_sale() {
-    for lock in ["lock=set-nx-renewed", "lock=redisson", "lock=lock-registry"] {
+    for lock in first(1, ["lock=set-nx-renewed", "lock=redisson", "lock=lock-registry"]) {
         assert_refuted(&task("flash-sale", &[lock, "lock.stock_in=store"]), "loses-data");
     }
-    for wait in ["lock.wait_replicas=1", "lock.wait_replicas=2"] {
+    for wait in first(1, ["lock.wait_replicas=1", "lock.wait_replicas=2"]) {
         assert_refuted(&task("flash-sale", &[wait]), "loses-data");
     }
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn random_faults_refute_a_fix_that_the_search_passes() {
     assert_refuted(&task("late-write", &["lock.stock_in=redis"]), "loses-data");
     assert_refuted(&task("clocks", &["shop.store_timeout=1ms"]), "loses-data");
@@ -82,7 +81,6 @@ fn a_fix_that_stops_selling_is_refused() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_fix_has_to_protect_a_reader_from_its_own_pause_and_from_that_of_the_writer() {
     let check = ["lock.lease=30s", "task=1", "shop.lease_check=before-write"];
     for (changes, who) in [(&["shop.orders=with-stock"][..], "buyer-3"), (&check, "buyer-1")] {
@@ -93,7 +91,6 @@ fn a_fix_has_to_protect_a_reader_from_its_own_pause_and_from_that_of_the_writer(
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_partition_also_holds_back_a_write() {
     let text = "title = 'A partition'\nbackend.kind = 'redis'\nlock.recipe = 'none'\n\
         faults = [{ kind = 'partition', at = '50s', for = '1s', between = 'redis', and = 'rest' }]\n\
@@ -104,18 +101,20 @@ fn a_partition_also_holds_back_a_write() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_last_lesson_refuses_a_lock_that_fails_or_stops_selling() {
-    for (changes, level) in [
-        (&["lock=set-nx", "lock.ttl=none"][..], "gets-stuck"),
-        (&["lock=get-lock", "backend.wait_timeout=120s"], "loses-data"),
-        (&["lock=set-nx", "lock.poll=100s"], "loses-data"),
-        (&["lock=pg-advisory"], "gets-stuck"),
-        (&["lock=setnx-expire", "shop.fencing=reads-and-writes"], "gets-stuck"),
-        (&["lock=consul-lock"], "loses-data"),
-        (&["lock=set-nx", "shop.fencing=writes"], "loses-data"),
-        (&["lock=zookeeper", "shop.fencing=writes"], "loses-data"),
-    ] {
+    for (changes, level) in first(
+        2,
+        [
+            (&["lock=set-nx", "lock.ttl=none"][..], "gets-stuck"),
+            (&["lock=get-lock", "backend.wait_timeout=120s"], "loses-data"),
+            (&["lock=set-nx", "lock.poll=100s"], "loses-data"),
+            (&["lock=pg-advisory"], "gets-stuck"),
+            (&["lock=setnx-expire", "shop.fencing=reads-and-writes"], "gets-stuck"),
+            (&["lock=consul-lock"], "loses-data"),
+            (&["lock=set-nx", "shop.fencing=writes"], "loses-data"),
+            (&["lock=zookeeper", "shop.fencing=writes"], "loses-data"),
+        ],
+    ) {
         assert_refuted(&task("choosing", changes), level);
     }
     let why = |changes: &[&str]| task("choosing", changes)["goals"].to_string();
@@ -128,7 +127,6 @@ fn the_last_lesson_refuses_a_lock_that_fails_or_stops_selling() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_partition_alone_breaks_wait_for_one_of_two_replicas() {
     let text = "title = 'A partition'\nbackend = { kind = 'redis-sentinel', down_after = '2s' }\n\
         lock = { recipe = 'conditional-update', stock_in = 'redis' }\n\
@@ -140,7 +138,6 @@ fn a_partition_alone_breaks_wait_for_one_of_two_replicas() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_lease_of_hours_is_refused_at_its_first_long_run() {
     let task = task("choosing", &["lock=etcd-mutex", "lock.ttl=2h"]);
     let is_said = task["goals"].to_string().contains("too long for the lab. Try a shorter lease");
@@ -148,7 +145,6 @@ fn a_lease_of_hours_is_refused_at_its_first_long_run() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_conclusion_is_about_the_students_own_fix() {
     let conclusion = |change| paused(&[change])["task"]["conclusion"].as_str().unwrap().to_owned();
     let lesson = lessons::find("paused-holder").unwrap().conclusion;
@@ -218,9 +214,8 @@ fn follow_hints(lesson: &str, answered: &[String]) -> bool {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_hints_lead_from_each_accepted_answer_of_the_short_menus_to_the_end() {
-    for lesson in lessons::all().map(|it| it.name) {
+    for lesson in first(1, lessons::all().map(|it| it.name)) {
         let mut tasks = walk(lesson);
         tasks.pop();
         for (number, (begun, _)) in (1..).zip(tasks) {
@@ -253,10 +248,9 @@ fn the_next_task_keeps_an_answer_unless_its_hint_would_then_fail() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn each_lock_of_the_menu_fits_each_lesson() {
     let mut refusals = Vec::new();
-    for lesson in lessons::all() {
+    for lesson in every(4, lessons::all()) {
         for lock in Recipe::list() {
             let change = format!("lock={}", lock.as_str());
             let refusal = edited(json!({"from": lesson.name}), &[&change]).err();
@@ -267,10 +261,9 @@ fn each_lock_of_the_menu_fits_each_lesson() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_picture_of_each_task_has_each_node_that_its_steps_name() {
     let mut missing = Vec::new();
-    for lesson in lessons::all().map(|it| it.name) {
+    for lesson in first(3, lessons::all().map(|it| it.name)) {
         let states = walk(lesson).into_iter().flat_map(|it| [it.0.clone(), [it.0, it.1].concat()]);
         for changes in states {
             let page = ask("run", &state(lesson, &changes)).unwrap();

@@ -5,6 +5,7 @@ mod tasks;
 
 use std::time::Duration;
 
+use fencepost_scale::every;
 use fencepost_scenario::corpus;
 use fencepost_scenario::scenario::Recipe;
 use serde_json::{Value, json};
@@ -158,7 +159,6 @@ fn another_lock_brings_its_servers_and_keeps_the_lease_and_the_faults() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn every_choice_on_the_page_gives_a_scenario() {
     for name in
         ["sentinel-minority", "zookeeper-minority-stops", "jvm-two-processes", "evicted-lock"]
@@ -238,7 +238,6 @@ fn the_command_names_the_users_file_as_a_shell_takes_it() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_chart_of_a_long_run_says_what_it_leaves_out() {
     let busy = "title = 'Busy'\nduration = '100s'\nbackend.kind = 'redis'\nlock.recipe = 'set-nx'\nshop = { stock = 1000000, buyers = 30 }";
     let found = answer(json!({"text": busy})).unwrap();
@@ -252,9 +251,8 @@ fn the_chart_of_a_long_run_says_what_it_leaves_out() {
 
 /// A browser needs about 10 ms for each megabyte, of the 100 ms in which a change has to show.
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn no_lesson_and_no_scenario_sends_much_to_the_page() {
-    for known in corpus::scenarios() {
+    for known in every(10, corpus::scenarios()) {
         let request = serde_json::from_value(json!({"from": known.name})).unwrap();
         let bytes = run::run(&request).unwrap().len();
         assert!(bytes < 2_000_000, "{}: {bytes} bytes", known.name);
@@ -266,7 +264,6 @@ fn no_lesson_and_no_scenario_sends_much_to_the_page() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_chart_of_a_busy_run_has_fewer_messages_and_every_hold() {
     let [every, few] = [true, false].map(|every_event| {
         let changes = ["shop.buyers=2", "shop.work=100ms..100ms"];
@@ -351,7 +348,6 @@ fn the_example_of_the_manual_is_a_scenario_with_two_tasks() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_saved_page_is_that_of_the_changed_run() {
     let request = json!({"from": "race", "changes": ["seed=3"]});
     let page = run::page(&serde_json::from_value(request).unwrap()).unwrap();

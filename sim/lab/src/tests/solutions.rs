@@ -5,6 +5,7 @@ use std::time::Duration;
 use fencepost_faults::show;
 use fencepost_faults::toml::{Accepts, Row};
 use fencepost_lessons::lessons;
+use fencepost_scale::first;
 use fencepost_scenario::scenario::{Recipe, Scenario, sections};
 use rayon::prelude::*;
 use serde_json::json;
@@ -91,13 +92,12 @@ fn accepted(lesson: &str, before: &[&str]) -> String {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn only_cures_solve_a_task() {
-    let mut tasks = Vec::new();
-    for lesson in lessons::all().map(|it| it.name) {
+    for lesson in first(1, lessons::all().map(|it| it.name)) {
+        let mut tasks = Vec::new();
         for (before, _) in walk(lesson) {
             tasks.push(accepted(lesson, &before.iter().map(String::as_str).collect::<Vec<_>>()));
         }
+        insta::assert_snapshot!(lesson, tasks.join("\n"));
     }
-    insta::assert_snapshot!(tasks.join("\n"));
 }

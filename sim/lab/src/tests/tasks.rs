@@ -2,6 +2,7 @@
 
 use fencepost_lessons::lessons;
 use fencepost_lessons::lessons::class;
+use fencepost_scale::first;
 use fencepost_scenario::corpus;
 use serde_json::{Value, json};
 
@@ -23,10 +24,9 @@ pub fn walk(lesson: &str) -> Vec<(Vec<String>, Vec<String>)> {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn every_lesson_has_a_task_that_its_hint_solves_and_that_is_not_solved_yet() {
     let mut problems = Vec::new();
-    for lesson in lessons::all() {
+    for lesson in first(1, lessons::all()) {
         let solutions = walk(lesson.name);
         for (number, (mut changes, solution)) in (1..).zip(solutions.clone()) {
             let task = |changes: &[String]| {
@@ -62,7 +62,6 @@ fn each_task(mut visit: impl FnMut(&str, Value, &[String])) {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn each_answer_has_its_control_in_view_and_stands_on_the_teachers_page() {
     let mut tables = [String::new(), String::new()];
     each_task(|lesson, page, solution| {
@@ -135,7 +134,6 @@ fn fencing_solves_the_paused_holder_and_zookeeper_does_not() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn luck_solves_no_task() {
     let open = |changes: &[&str]| {
         let (_, is_solved, goal) = prevented(changes);
@@ -160,7 +158,6 @@ fn luck_solves_no_task() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_late_write_stays_with_the_first_holder_of_another_lock() {
     assert_eq!(task("late-write", &["lock=zookeeper"])["is_solved"], false);
     let fenced = task("late-write", &["lock=zookeeper", "shop.fencing=reads-and-writes"]);
@@ -190,7 +187,6 @@ fn a_task_compares_the_lease_by_its_length_and_not_by_its_name() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_task_forgives_faults_that_the_lab_has_adapted_and_no_others() {
     let unchanged = |changes: &[&str]| is_unchanged(&task("clocks", changes));
     assert!(unchanged(&["lock.recipe=zookeeper"]));

@@ -254,8 +254,7 @@ mod tests {
         let (level, said) =
             headline_of("race", |s| s.shop.fencing = fencepost_scenario::scenario::Fencing::Writes);
         assert_eq!(level, Level::NotJudged);
-        assert!(said.starts_with("Nothing is sold, and the store refuses "), "{said}");
-        assert!(!said.contains("goes wrong") && !said.contains("late"), "{said}");
+        insta::assert_snapshot!(said);
     }
 
     fn of_file(file: &str) -> (Scenario, Outcome) {

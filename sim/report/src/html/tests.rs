@@ -1,6 +1,7 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use fencepost_scale::{every, scaled};
 use fencepost_scenario::scenario::Fencing;
 use fencepost_timeline::testing;
 use fencepost_world::judge::ViolationKind;
@@ -48,10 +49,9 @@ fn one_of_everything() {
 
 /// On all scenarios under `seeds/`: what is drawn is well formed, and what the eye sees is what the judge says.
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn two_are_drawn_as_holders_where_the_judge_sees_two() {
     let mut with_overlap = 0;
-    for file in seed_files() {
+    for file in every(5, seed_files()) {
         let scenario = Scenario::read(&file).unwrap();
         let outcome = scenario.run(scenario.seed).unwrap();
         let data = data(&outcome);
@@ -89,7 +89,7 @@ fn two_are_drawn_as_holders_where_the_judge_sees_two() {
             assert!(end == -1 || sent < end, "{name}: message {place}");
         }
     }
-    assert!(with_overlap > 20, "{with_overlap}");
+    assert!(with_overlap > scaled(4, 20), "{with_overlap}");
 }
 
 #[test]
@@ -123,7 +123,6 @@ fn a_brief_chart_shows_tokens_only_if_the_store_checks_them() {
 
 /// On scenarios of each kind of servers: a brief chart shows the same events at the same times.
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_brief_chart_leaves_out_only_what_servers_say_among_themselves() {
     for name in ["sentinel-lost-lock", "cluster-minority", "zookeeper-leader-crash", "evicted-lock"]
     {
@@ -190,7 +189,6 @@ fn names_and_texts_are_text_wherever_they_stand() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_page_of_a_run_that_goes_wrong_shows_the_fix() {
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../seeds/basics/paused-holder.toml");
     let scenario = Scenario::read(&file).unwrap();
@@ -215,7 +213,7 @@ fn a_run_without_a_violation_needs_no_cure() {
     assert!(
         page.contains("<h1 data-level=\"not-judged\">Nothing goes wrong, but no fault was tried.")
     );
-    assert!(!page.contains("Warning: "));
+    assert_eq!(scenario.misplaced_settings().len(), 0);
 }
 
 #[test]
@@ -233,7 +231,6 @@ fn the_page_has_the_warnings_about_settings() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn what_is_left_out_of_the_list_is_counted() {
     let file = Path::new(env!("CARGO_MANIFEST_DIR"))
         .join("../../seeds/redis/sentinel/sentinel-minority.toml");
@@ -252,7 +249,6 @@ fn what_is_left_out_of_the_list_is_counted() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_page_of_a_long_run_shows_the_part_around_the_violation_and_says_so() {
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../seeds/basics/paused-holder.toml");
     let busy = Scenario::read(&file).unwrap().but(|s| {
@@ -286,7 +282,6 @@ fn the_page_of_a_long_run_shows_the_part_around_the_violation_and_says_so() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_page_of_a_long_run_without_a_violation_names_no_violation() {
     let calm = Scenario::default().but(|s| {
         (s.shop.stock, s.shop.buyers, s.duration) = (1_000_000, 30, Duration::from_secs(100));

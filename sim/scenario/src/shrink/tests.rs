@@ -27,7 +27,6 @@ fn violating(scenario: &Scenario, faults: usize) -> impl Iterator<Item = u64> {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn what_is_left_shows_it_and_everything_in_it_is_needed() {
     let scenario = hunted(&[FaultKind::Pause, FaultKind::Delay, FaultKind::ClockJump]);
     let seed = violating(&scenario, 5).next().unwrap();
@@ -46,7 +45,6 @@ fn what_is_left_shows_it_and_everything_in_it_is_needed() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_fault_that_another_seed_can_do_without_goes_and_the_seed_with_it() {
     // Under some seeds the work takes longer than the lease; where it does not, a pause makes it.
     let ttl = Duration::from_secs(10);
@@ -76,7 +74,6 @@ fn shrunk_from(scenario: &Scenario, seed: u64) -> Option<Shrunk> {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn of_more_servers_three_are_left() {
     let seven = |backend: Backend, lock: Recipe| {
         let asleep = Trigger {
@@ -109,7 +106,6 @@ fn of_more_servers_three_are_left() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_file_of_a_shrunken_run_is_the_same_scenario() {
     let scenario = hunted(&[FaultKind::Pause, FaultKind::Crash]);
     let seed = violating(&scenario, 3).next().unwrap();
@@ -118,7 +114,6 @@ fn the_file_of_a_shrunken_run_is_the_same_scenario() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn it_shrinks_to_the_same_each_time_and_to_something_else_under_another_seed() {
     let scenario = hunted(&[FaultKind::Pause, FaultKind::PowerLoss]);
     let shrink = |seed| Shrink::new(scenario.clone(), seed).carry_out().unwrap().unwrap().scenario;

@@ -70,7 +70,6 @@ fn a_fault_that_comes_too_late_or_does_nothing_has_no_part_in_it() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn shrinking_keeps_to_the_story_that_it_began_with() {
     for (sleeps, jumps, kept, said) in
         [(1, 40, FaultKind::Pause, ASLEEP), (20, 2, FaultKind::ClockJump, JUMPED)]
@@ -88,7 +87,6 @@ fn shrinking_keeps_to_the_story_that_it_began_with() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn of_faults_that_strike_together_the_one_is_kept_that_ended_the_grant() {
     // The clock jumps while the holder sleeps: its key goes before its time.
     let both = two_ways(1, 1).but(|s| {
@@ -108,7 +106,6 @@ fn of_faults_that_strike_together_the_one_is_kept_that_ended_the_grant() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn what_is_left_comes_of_what_was_there() {
     let kinds =
         vec![FaultKind::Pause, FaultKind::ClockJump, FaultKind::Partition, FaultKind::Crash];

@@ -46,7 +46,6 @@ fn check_keys(name: &str, answer: &Value) {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_answer_of_check_keeps_its_keys_and_their_types() {
     let now = json(&line("check redis-py --set timeout=10 --set work=2s --seeds 2 --format json"));
     check_keys("check", &now);
@@ -61,7 +60,6 @@ fn tried(folder: &str, words: &str) -> Value {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_answers_of_try_keep_their_keys_and_their_types() {
     let never = ["holder-killed", "holder-host-lost", "server-killed", "server-power-loss"];
     let never = never.map(|case| format!("{case}=never,")).concat() + "long-outage=never";

@@ -11,6 +11,7 @@ use fencepost_core::random::Random;
 use fencepost_core::shop::Fencing;
 use fencepost_faults::{Action, Fault, Start, Trigger};
 use fencepost_redis::locks::redis::RedisLockSettings;
+use fencepost_scale::seeds;
 use unicode_width::UnicodeWidthStr;
 
 use super::*;
@@ -137,7 +138,6 @@ fn a_real_paused_holder() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn real_runs_on_redis_are_readable() {
     for seed in 0..30 {
         let scenario = real_paused_holder().but(|s| {
@@ -256,16 +256,14 @@ fn assert_readable_at(wide: usize, scenario: &Scenario, outcome: &Outcome, what:
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn whatever_happens_is_readable() {
-    for seed in 0..300 {
+    for seed in seeds(100, 300) {
         let scenario = testing::scenario(&"A title without end ".repeat(9));
         assert_readable(&scenario, &random_outcome(seed), &format!("seed {seed}"));
     }
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn real_runs_with_real_faults_are_readable() {
     for seed in 0..30 {
         let scenario = Scenario::default().but(|s| {

@@ -388,7 +388,6 @@ mod tests {
     }
 
     #[test]
-    #[ignore = "second tier"]
     fn judging_a_long_run_takes_time_in_proportion() {
         // A quadratic check would take minutes here.
         let mut run = TestRun::new();
@@ -404,7 +403,6 @@ mod tests {
     }
 
     #[test]
-    #[ignore = "second tier"]
     fn so_it_does_where_servers_restart_faults_come_and_go_and_locks_are_stuck() {
         let mut run = TestRun::new();
         let faults = run.faults(&[FaultKind::Crash; 1_000]);

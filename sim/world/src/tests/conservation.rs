@@ -266,7 +266,6 @@ proptest! {
     }
 
     #[test]
-    #[ignore = "second tier"]
         fn the_same_seed_and_plan_give_the_same_run(seed: u64, plan in plan()) {
         let (one, other) = (run(seed, plan.clone()), run(seed, plan));
         prop_assert_eq!(one.history.digest(), other.history.digest());
@@ -276,7 +275,6 @@ proptest! {
 
     /// What shrinking rests upon.
     #[test]
-    #[ignore = "second tier"]
         fn a_fault_that_did_not_fire_made_no_difference(seed: u64, plan in plan()) {
         let full = run(seed, plan.clone());
         let fired = plan.into_iter().zip(&full.faults);

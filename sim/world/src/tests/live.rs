@@ -178,7 +178,6 @@ fn faults_come_when_they_are_asked_for_and_can_be_ended() {
 
 /// A million messages there and back, while one to a server that is cut off is under way for half a second.
 #[test]
-#[ignore = "second tier"]
 fn a_run_that_goes_on_forgets_all_but_what_is_under_way() {
     const ROUNDS: u64 = 500_000;
     let told = Rc::default();

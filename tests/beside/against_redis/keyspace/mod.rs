@@ -1,9 +1,8 @@
 //! The engine beside a real Redis 7.0.15: the same commands to both, the same replies from both.
 //!
-//! Needs `redis-server` on the `PATH`, so it only runs when it is asked for:
-//! `cargo test --test beside keyspace:: -- --ignored --nocapture`.
-//! `FENCEPOST_SEED` and `FENCEPOST_COMMANDS` choose what is generated and how much of it; without them it is ten
-//! seeds of 10,000 commands each. Commands that show a difference are shrunk to the fewest that do.
+//! Needs `redis-server` on the `PATH`.
+//! `FENCEPOST_SEED` and `FENCEPOST_COMMANDS` choose what is generated and how much of it; without them it is four
+//! seeds of 500 commands each, or ten of 10,000 in the nightly run. Commands that show a difference are shrunk to the fewest that do.
 
 mod compare;
 mod generate;
@@ -14,6 +13,7 @@ mod server;
 use bytes::Bytes;
 use fencepost_core::random::Random;
 use fencepost_redis::model::resp::Reply;
+use fencepost_scale::scaled;
 
 use self::compare::Pair;
 use self::server::Server;
@@ -21,35 +21,33 @@ use crate::setting::setting;
 use crate::shrink::shrink;
 
 /// The conversation that the engine's own tests replay.
-const RECORDING: &str = "../models/redis/src/model/engine/keyspace.recorded";
+const RECORDING: &str = "../../models/redis/src/model/engine/keyspace.recorded";
 
 fn words(line: &str) -> Vec<Bytes> {
     super::play::words(line).expect("is well formed")
 }
 
 #[test]
-#[ignore = "needs redis-server"]
 fn generated_commands_are_answered_alike() {
     compare(generate::command);
 }
 
 #[test]
-#[ignore = "needs redis-server"]
 fn generated_commands_on_sets_and_streams_are_answered_alike() {
     compare(queues::command);
 }
 
-/// Ten seeds, or the one of `FENCEPOST_SEED`. What differs is shrunk to the fewest commands that still do.
+/// Runs the first seeds, or the one of `FENCEPOST_SEED`. What differs is shrunk to the fewest commands that still do.
 fn compare(command: fn(&mut Random) -> Vec<Bytes>) {
     let seeds = match setting("FENCEPOST_SEED", 0) {
-        0 => 1..11,
+        0 => 1..scaled(5, 11),
         seed => seed..seed + 1,
     };
     for seed in seeds {
         let mut random = Random::new(seed, 0);
         let mut pair = Pair::new(Server::start());
         let mut sent = Vec::new();
-        for _ in 0..setting("FENCEPOST_COMMANDS", 10_000) {
+        for _ in 0..setting("FENCEPOST_COMMANDS", scaled(500, 10_000)) {
             sent.push(command(&mut random));
             pair.send(sent.last().expect("was just sent"));
             if pair.has_differed() {
@@ -74,7 +72,6 @@ fn replayed(commands: &[Vec<Bytes>]) -> Pair {
 
 /// With `FENCEPOST_RECORD` set, the replies are written down anew.
 #[test]
-#[ignore = "needs redis-server"]
 fn the_recording_is_what_redis_says() {
     let mut real = Server::start();
     let old = std::fs::read_to_string(RECORDING).expect("is there");
@@ -93,7 +90,6 @@ fn the_recording_is_what_redis_says() {
 
 /// Hash tables are walked through in an order of our own, so only what comes in the end is compared.
 #[test]
-#[ignore = "needs redis-server"]
 fn a_walk_through_a_table_gives_all_of_it_and_nothing_else() {
     let mut pair = Pair::new(Server::start());
     for number in 0..1000 {

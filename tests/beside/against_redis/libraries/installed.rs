@@ -6,7 +6,7 @@ use std::process::Command;
 
 use super::output;
 
-const DRIVERS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../sim/drivers");
+const DRIVERS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../sim/drivers");
 
 /// The place of a script in its library.
 #[derive(Clone, Copy)]

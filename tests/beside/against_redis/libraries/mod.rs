@@ -4,7 +4,7 @@
 //! runs out. The test fetches the libraries with `mvn` and `npm`, so the repository holds none of their text.
 //!
 //! ```text
-//! cargo test --test beside libraries:: -- --ignored --nocapture
+//! cargo test --workspace --test beside libraries:: -- --ignored --nocapture
 //! ```
 //!
 //! `FENCEPOST_SEQUENCES` sets the number of sequences for each lock.
@@ -30,7 +30,7 @@ use crate::setting::setting;
 type Sequence = Vec<(Step, Effect)>;
 
 #[test]
-#[ignore = "needs redis-server, mvn and npm"]
+#[ignore = "needs mvn and npm"]
 fn our_scripts_do_what_the_libraries_do_and_planted_mistakes_do_not() {
     let server = &mut Server::start();
     let ours = BTreeMap::from_iter(locks::scripts());

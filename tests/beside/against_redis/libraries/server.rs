@@ -43,7 +43,7 @@ pub struct Server {
 
 impl Server {
     pub fn start() -> Self {
-        let source = concat!(env!("CARGO_MANIFEST_DIR"), "/beside/against_redis/libraries/clock.c");
+        let source = concat!(env!("CARGO_MANIFEST_DIR"), "/against_redis/libraries/clock.c");
         let library = concat!(env!("CARGO_TARGET_TMPDIR"), "/clock.so");
         output(Command::new("cc").args(["-shared", "-fPIC", "-o", library, source]));
         // The events of expiry are left out, since they come from a timer in real time.

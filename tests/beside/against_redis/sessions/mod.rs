@@ -1,12 +1,13 @@
 //! Generated cases with several connections, played to the model and to a real Redis.
 //!
-//! `cargo test --test beside sessions:: -- --ignored --nocapture` needs `redis-server` 7.0 on the
+//! `cargo test --workspace --test beside sessions:: -- --nocapture` needs `redis-server` 7.0 on the
 //! path. `FENCEPOST_SEEDS=400` makes it 100,000 generated commands. A case that differs is shrunk to the fewest lines
 //! that do. A real server on a busy machine can be late, so one case in fifty may differ if it never does so again.
 
 mod generate;
 
 use fencepost_redis::model::Release;
+use fencepost_scale::scaled;
 
 use self::generate::Generator;
 use super::mask::{difference, replies};
@@ -17,16 +18,14 @@ use super::transcript::{Act, Transcript, Waits};
 use crate::setting::setting;
 use crate::shrink::shrink;
 
-const SEEDS: u64 = 60;
 const STEPS_PER_SEED: usize = 250;
 
 /// How often a case that has differed is played again.
 const TRIES: usize = 3;
 
 #[test]
-#[ignore = "starts a real redis-server"]
 fn every_connection_hears_what_redis_would_tell_it() {
-    let seeds = setting("FENCEPOST_SEEDS", SEEDS);
+    let seeds = setting("FENCEPOST_SEEDS", scaled(10, 60));
     let (mut commands, mut messages, mut by_chance) = (0, 0, 0);
     for seed in 0..seeds {
         let steps = drawn(seed);
@@ -47,8 +46,8 @@ fn every_connection_hears_what_redis_would_tell_it() {
         }
     }
     println!("{commands} generated commands and {messages} messages compared");
-    assert!(commands > 10_000 && messages > 20_000);
-    assert!(by_chance * 50 <= seeds, "{by_chance} cases differed by chance");
+    assert!(commands as u64 > 165 * seeds && messages as u64 > 330 * seeds);
+    assert!(by_chance <= (seeds / 50).max(1), "{by_chance} cases differed by chance");
 }
 
 /// Returns the lines of a case, in groups that the shrinker must not part. A real server crashes if it is to unblock

@@ -11,8 +11,8 @@
 //! With `redis-server` 7.0.15 on the path, real servers on loopback play the same cases:
 //!
 //! ```text
-//! cargo test --test beside transcripts::redis -- --ignored --nocapture
-//! FENCEPOST_RECORD=1 cargo test --test beside transcripts::redis -- --ignored --nocapture
+//! FENCEPOST_NIGHTLY=1 cargo test --workspace --test beside transcripts::redis -- --nocapture
+//! FENCEPOST_RECORD=1 cargo test --workspace --test beside transcripts::redis -- --nocapture
 //! ```
 //!
 //! The first says what differs from the recordings. The second writes down what is new or differs, and
@@ -26,6 +26,8 @@ mod releases;
 
 use std::path::{Path, PathBuf};
 
+use fencepost_scale::is_nightly;
+
 use super::mask::{Masks, difference};
 use super::model::Model;
 use super::play::{Side, play};
@@ -33,7 +35,7 @@ use super::real::{Real, on_the_path};
 use super::transcript::{Case, Heard, Transcript};
 use crate::unmatched::{self, Unmatched};
 
-const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/transcripts/redis");
+const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../transcripts/redis");
 
 /// A transcript and where it lies.
 struct File {
@@ -119,14 +121,17 @@ fn there_are_three_hundred_cases_and_each_was_recorded() {
 
 /// With `FENCEPOST_RECORD` set, what is new or differs is written down.
 #[test]
-#[ignore = "starts real servers; takes a few minutes"]
 fn redis_says_what_was_recorded() {
     let records = std::env::var_os("FENCEPOST_RECORD").is_some();
     let mut differences = 0;
     let release = on_the_path();
-    for mut file in files().into_iter().filter(|file| file.transcript.release == release) {
+    // Many cases wait in real time, so all of them take minutes. Another test compares the model with each recording.
+    let (step, most_cases) = if records || is_nightly() { (1, usize::MAX) } else { (8, 2) };
+    let own = files().into_iter().filter(|file| file.transcript.release == release);
+    for mut file in own.step_by(step) {
         let mut count = 0;
-        for place in 0..file.transcript.cases.len() {
+        let places = 0..file.transcript.cases.len().min(most_cases);
+        for place in places.clone() {
             let case = &file.transcript.cases[place];
             let heard = told(&mut Real::start(&file.transcript), &file, case);
             if let Some(difference) = difference(case, &heard) {
@@ -138,7 +143,7 @@ fn redis_says_what_was_recorded() {
         if records {
             std::fs::write(&file.path, file.transcript.write()).expect("can be written");
         }
-        println!("{}.txt: {} cases, {count} differ", file.name, file.transcript.cases.len());
+        println!("{}.txt: {} cases, {count} differ", file.name, places.len());
         differences += count;
     }
     assert!(differences == 0 || records, "{differences} cases differ");

@@ -30,7 +30,7 @@ fn essence(mut steps: Vec<Vec<Heard>>) -> Vec<Vec<Heard>> {
 /// Prints a line for each case. A newer release has differences in subjects that no lock needs, so only those in
 /// the files about locks fail the test.
 #[test]
-#[ignore = "starts real servers; takes a few minutes"]
+#[ignore = "needs other releases of Redis"]
 fn a_release_answers_locks_as_its_model_does() {
     const ABOUT_LOCKS: [&str; 7] = [
         "recipes",

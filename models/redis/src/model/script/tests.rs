@@ -217,7 +217,6 @@ fn expressions() -> impl Strategy<Value = String> {
 
 proptest! {
     #[test]
-    #[ignore = "second tier"]
     fn generated_scripts_run_as_in_lua([a, b, c, d] in [(); 4].map(|()| expressions())) {
         let script = format!(
             "local x = redis.call('incr', 'n') if {a} then local x = {b} if x then return {{x, 1}} end \
@@ -370,7 +369,6 @@ fn a_server_knows_only_its_own_scripts() {
 }
 
 #[test]
-#[ignore = "second tier"]
 fn a_runaway_script_ends_at_the_same_instruction_whatever_ran_before() {
     let count = |script: &str| {
         let mut engine = Engine::default();
@@ -395,7 +393,6 @@ fn a_runaway_script_ends_at_the_same_instruction_whatever_ran_before() {
 
 /// More instructions in all than one script may have, after one that they were counted for.
 #[test]
-#[ignore = "second tier"]
 fn short_scripts_do_not_use_up_what_one_script_may_take() {
     let mut engine = Engine::default();
     eval(&mut engine, "for i = 1, 10 do local x = i end");

@@ -78,7 +78,6 @@ fn of_a_sorted_set_the_members_are_noted() {
 }
 
 #[test]
-#[ignore = "second tier"]
 fn of_a_long_value_the_head_is_noted() {
     let mut bench = server(RedisSettings::default());
     let mut noted = |line: &str| {

@@ -239,7 +239,6 @@ fn start_all(rig: &mut Rig) {
 
 /// Whatever happens, and whatever the holders make of it: no two grants have one token, and a later one has a greater.
 #[test]
-#[ignore = "second tier"]
 fn tokens_grow_with_every_grant_whatever_happens() {
     let (mut grants, mut two_holders) = (0, 0);
     for seed in 0..60 {

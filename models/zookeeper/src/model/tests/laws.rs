@@ -192,13 +192,11 @@ fn sweep(
 }
 
 #[test]
-#[ignore = "second tier"]
 fn crashes_of_a_minority_lose_nothing_that_was_answered() {
     sweep(0..150, Failures::Crashes, |settings| settings.logs_before_ack = true);
 }
 
 #[test]
-#[ignore = "second tier"]
 fn power_losses_of_a_minority_lose_nothing_that_was_answered() {
     sweep(1000..1150, Failures::PowerLosses, |settings| settings.logs_before_ack = true);
 }

@@ -5,6 +5,7 @@ mod fit;
 
 use std::collections::BTreeMap;
 
+use fencepost_scale::scaled;
 use fencepost_search::{Idle, Workload};
 
 use self::files::Row;
@@ -28,22 +29,15 @@ const REST: Duration = Duration::from_millis(100);
 
 const UNTRIED: &str = "untried";
 
-/// A sample has each run with this distance.
-const SAMPLE_STEP: usize = 20;
+/// Every run is compared with its stored result. Outside of the nightly run, only one in so many is searched again.
+const SAMPLE_STEP: usize = 100;
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_model_of_each_library_has_the_margins_and_cases_of_the_real_one() {
-    let only = std::env::var("FENCEPOST_RUNS").unwrap_or_default();
-    compare(&|_, name| only.split(';').any(|it| name.starts_with(it)));
-}
-
-#[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
-fn each_recording_is_of_its_program_and_some_are_compared_with_their_models() {
-    let sample = std::env::var("FENCEPOST_SAMPLE").unwrap_or_default();
-    let first = usize::from(sha1_smol::Sha1::from(sample).digest().bytes()[0]) % SAMPLE_STEP;
-    compare(&|place, _| place % SAMPLE_STEP == first);
+    match std::env::var("FENCEPOST_RUNS") {
+        Ok(only) => compare(&|_, name| only.split(';').any(|prefix| name.starts_with(prefix))),
+        Err(_) => compare(&|place, _| place % scaled(SAMPLE_STEP, 1) == 0),
+    }
 }
 
 /// Searches the models of some runs, which it knows by their place and as `LOCK/RUN`. The others keep their results.

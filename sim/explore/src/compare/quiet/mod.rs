@@ -266,7 +266,6 @@ mod tests {
     }
 
     #[test]
-    #[cfg_attr(not(long_tests), ignore = "second tier")]
     fn a_herd_is_woken_for_every_grant_and_a_queue_one_by_one() {
         let [herd, queue] = ["zookeeper-herd", "zookeeper"]
             .map(|row| of(row, Clients::Eight).wake_ups_per_1000_grants);
@@ -275,7 +274,6 @@ mod tests {
     }
 
     #[test]
-    #[cfg_attr(not(long_tests), ignore = "second tier")]
     fn a_message_on_a_channel_wakes_and_an_answer_does_not() {
         let alone = of("redisson", Clients::One);
         assert_eq!(alone.wake_ups_per_1000_grants, Some(0), "the watchdog is the holder's");

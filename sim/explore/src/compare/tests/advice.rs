@@ -22,8 +22,6 @@ fn has(said: &[String], start: &str) -> bool {
 
 const PAUSE: Column = Column::Kind(fencepost_faults::FaultKind::Pause);
 
-#[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn every_sentence_names_cells_that_are_there() {
     assert!(REPORT.advice.len() > 8, "{:?}", REPORT.advice);
     for Sentence { text, cells } in &REPORT.advice {
@@ -40,8 +38,6 @@ fn every_sentence_names_cells_that_are_there() {
     }
 }
 
-#[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_short_guide_has_a_dozen_sentences_of_which_each_rests_on_cells() {
     let short = guide(&REPORT);
     assert!((6..=12).contains(&short.len()), "{short:?}");
@@ -54,8 +50,6 @@ fn the_short_guide_has_a_dozen_sentences_of_which_each_rests_on_cells() {
     assert_eq!(guide(&without_cells), Vec::<String>::new());
 }
 
-#[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_guide_calls_two_holders_rarer_only_beyond_chance() {
     let compared = |of: u64, counts: [u64; 3]| {
         let mut report = REPORT.clone();
@@ -72,8 +66,6 @@ fn the_guide_calls_two_holders_rarer_only_beyond_chance() {
     assert_eq!(compared(5, [3, 0, 1]), None);
 }
 
-#[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_lock_that_no_seed_has_broken_is_not_named_as_the_way_out() {
     let mut report = REPORT.clone();
     for cell in cells_of(&mut report, Column::Kind(fencepost_faults::FaultKind::ClockJump)) {
@@ -89,8 +81,6 @@ fn a_lock_that_no_seed_has_broken_is_not_named_as_the_way_out() {
     );
 }
 
-#[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_sentence_is_gone_when_its_cells_say_otherwise() {
     let all = said(|_| ());
     assert_eq!(all, REPORT.advice.iter().map(|one| one.text.clone()).collect::<Vec<_>>());
@@ -110,8 +100,6 @@ fn a_sentence_is_gone_when_its_cells_say_otherwise() {
     assert!(!has(&quiet, "To avoid busy waiting"));
 }
 
-#[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn pauses_are_blamed_for_what_they_do_alone() {
     let pauses = "Do not rely on a lock alone";
     let one = |cell: &mut Cell| {
@@ -125,8 +113,6 @@ fn pauses_are_blamed_for_what_they_do_alone() {
     assert!(!has(&whole, pauses));
 }
 
-#[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn what_hit_nobody_and_what_was_not_judged_says_nothing() {
     let pauses = ["Do not rely on a lock alone", "The same pauses"];
     let silent = said(|report| cells_of(report, PAUSE).for_each(|cell| cell.fired.clear()));
@@ -136,8 +122,6 @@ fn what_hit_nobody_and_what_was_not_judged_says_nothing() {
     }
 }
 
-#[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn fencing_is_advised_where_it_left_nothing_and_not_where_it_did() {
     let counts = |report: &mut CompareReport, mixed: u64, fenced: u64| {
         let of = |column| if column == Column::Mixed { mixed } else { fenced };
@@ -156,8 +140,6 @@ fn fencing_is_advised_where_it_left_nothing_and_not_where_it_did() {
     assert!(!has(&said(|report| counts(report, 0, 0)), fence), "there was nothing to cure");
 }
 
-#[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn differences_that_chance_would_make_are_none() {
     let deletes = |bare: u64, compared: u64| {
         let kind = ViolationKind::ForeignRelease;
@@ -192,4 +174,18 @@ fn cells_are_named_in_groups() {
     assert_eq!(sentence.rests_on(), "a, b: pause, mixed");
     let sentence = Sentence { text: String::new(), cells: cells[1..].iter().map(cell).collect() };
     assert_eq!(sentence.rests_on(), "b: pause; a, b: mixed");
+}
+
+/// These checks share one comparison, which takes seconds. nextest would repeat it for each test.
+#[test]
+fn the_advice_follows_from_the_cells() {
+    every_sentence_names_cells_that_are_there();
+    the_short_guide_has_a_dozen_sentences_of_which_each_rests_on_cells();
+    the_guide_calls_two_holders_rarer_only_beyond_chance();
+    a_lock_that_no_seed_has_broken_is_not_named_as_the_way_out();
+    a_sentence_is_gone_when_its_cells_say_otherwise();
+    pauses_are_blamed_for_what_they_do_alone();
+    what_hit_nobody_and_what_was_not_judged_says_nothing();
+    fencing_is_advised_where_it_left_nothing_and_not_where_it_did();
+    differences_that_chance_would_make_are_none();
 }

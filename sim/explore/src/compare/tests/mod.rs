@@ -26,8 +26,6 @@ fn load(row: &str, clients: Clients) -> &'static Load {
     REPORT.row(row).and_then(|row| row.quiet.load(clients)).expect("measured")
 }
 
-#[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn any_number_of_jobs_gives_the_same() {
     assert_eq!(*REPORT, compare(2).run().expect("runs"));
 }
@@ -68,7 +66,6 @@ fn a_row_is_a_lock_that_fits_and_none_of_its_settings_is_misplaced() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_scenario_of_every_cell_is_a_file_that_says_the_same() {
     let rows = rows();
     for (row, column) in rows.iter().flat_map(|row| Column::all().map(move |column| (row, column)))
@@ -86,8 +83,6 @@ fn the_scenario_of_every_cell_is_a_file_that_says_the_same() {
     }
 }
 
-#[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_cell_is_the_hunt_in_its_scenario() {
     let cell = REPORT.row("set-nx").and_then(|row| row.cell(Column::Mixed)).expect("a cell");
     let scenario = scenario_of(&rows(), "set-nx:mixed").expect("a cell");
@@ -96,8 +91,6 @@ fn a_cell_is_the_hunt_in_its_scenario() {
     assert_eq!(cell.first, hunt.first);
 }
 
-#[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_control_group_sells_what_there_is_and_the_race_does_not() {
     for cell in &REPORT.row("conditional-update").expect("a row").cells {
         assert_eq!(cell.violations_by_kind.len(), 0, "{}", cell.cell);
@@ -108,8 +101,6 @@ fn the_control_group_sells_what_there_is_and_the_race_does_not() {
     assert_eq!(two.count(TwoHolders), 3);
 }
 
-#[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn alone_an_acquire_and_its_release_are_two_requests_with_their_answers() {
     let alone = load("set-nx", Clients::One);
     let messages = |load: &Load| load.messages_per_1000_grants.expect("grants");
@@ -124,8 +115,6 @@ fn alone_an_acquire_and_its_release_are_two_requests_with_their_answers() {
     assert_eq!(load("none", Clients::Eight).messages_per_1000_grants, None, "no lock, no grants");
 }
 
-#[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_queue_serves_in_turn_and_polling_does_not() {
     let (queue, polling) = (load("zookeeper", Clients::Eight), load("set-nx", Clients::Eight));
     assert!(queue.in_turn_permille > Some(900), "{queue:?}");
@@ -135,8 +124,6 @@ fn a_queue_serves_in_turn_and_polling_does_not() {
     assert!(in_order(queue) && in_order(polling));
 }
 
-#[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_crashed_holder_blocks_the_others_for_a_lease_and_only_some_keep_asking() {
     let crash = |row| REPORT.row(row).and_then(|row| row.quiet.crash.as_ref()).expect("measured");
     for row in ["set-nx", "redlock", "zookeeper"] {
@@ -151,8 +138,6 @@ fn a_crashed_holder_blocks_the_others_for_a_lease_and_only_some_keep_asking() {
     assert_eq!(REPORT.row("jvm-2").map(|row| row.quiet.crash.is_none()), Some(true));
 }
 
-#[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn hunts_for_the_first_two_holders_are_those_of_the_mixed_cell() {
     let first = REPORT.row("jvm-2").and_then(|row| row.first.as_ref()).expect("measured");
     assert_eq!((first.median, first.found, first.hunts), (Some(1), 20, 20));
@@ -180,4 +165,16 @@ fn a_name_that_is_none_is_answered_with_those_that_there_are() {
     assert!(said("set-nx:rain").contains("there is no column `rain` (there are: calm, pause, "));
     assert_eq!(said("set-nx:failover"), "the cell set-nx:failover is empty: no such fault");
     assert_eq!(said("redlock:fenced"), "the cell redlock:fenced is empty: no token");
+}
+
+/// These checks share one comparison, which takes seconds. nextest would repeat it for each test.
+#[test]
+fn the_figures_of_a_comparison_follow_from_its_locks() {
+    any_number_of_jobs_gives_the_same();
+    a_cell_is_the_hunt_in_its_scenario();
+    the_control_group_sells_what_there_is_and_the_race_does_not();
+    alone_an_acquire_and_its_release_are_two_requests_with_their_answers();
+    a_queue_serves_in_turn_and_polling_does_not();
+    a_crashed_holder_blocks_the_others_for_a_lease_and_only_some_keep_asking();
+    hunts_for_the_first_two_holders_are_those_of_the_mixed_cell();
 }

@@ -3,8 +3,6 @@
 use super::*;
 use crate::hunt::{FailedSeed, FailureKind};
 
-#[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_page() {
     let page = text(&REPORT, &TextOptions::default());
     for line in page.lines().filter(|line| !line.starts_with("  fencepost")) {
@@ -15,8 +13,6 @@ fn the_page() {
     assert!(coloured.contains("\u{1b}["));
 }
 
-#[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_details() {
     insta::assert_snapshot!(details(&REPORT, &TextOptions::default()));
 }
@@ -33,8 +29,6 @@ fn full() -> CompareReport {
     report
 }
 
-#[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_page_of_all_rows_fits_the_screen() {
     let report = full();
     let page = text(&report, &TextOptions::default());
@@ -47,7 +41,6 @@ fn the_page_of_all_rows_fits_the_screen() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn both_legends_explain_every_letter() {
     let rows = rows().into_iter().filter(|row| row.name == "none");
     let report = Compare::new(rows.collect(), 0..1).run().expect("runs");
@@ -64,8 +57,6 @@ fn both_legends_explain_every_letter() {
     }
 }
 
-#[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_object() {
     let mut report = REPORT.clone();
     report.rows.retain(|row| row.name == "set-nx");
@@ -91,8 +82,6 @@ fn odd() -> CompareReport {
     report
 }
 
-#[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn what_failed_and_what_hit_nobody_is_told() {
     let page = text(&odd(), &TextOptions::default());
     let line = page.lines().find(|line| line.starts_with("redlock ")).expect("a row");
@@ -104,8 +93,6 @@ fn what_failed_and_what_hit_nobody_is_told() {
     assert_eq!(odd().failed_seeds(), 1);
 }
 
-#[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_html_page_is_whole_and_nothing_in_it_is_taken_for_markup() {
     let page = html(&odd());
     assert!(page.starts_with("<!DOCTYPE html>") && page.ends_with("</html>"));
@@ -119,8 +106,6 @@ fn the_html_page_is_whole_and_nothing_in_it_is_taken_for_markup() {
     }
 }
 
-#[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_html_page_has_every_cell_and_every_sentence() {
     let page = html(&REPORT);
     for cell in REPORT.rows.iter().flat_map(|row| &row.cells) {
@@ -132,4 +117,16 @@ fn the_html_page_has_every_cell_and_every_sentence() {
     for sentence in &REPORT.advice {
         assert!(page.contains(&sentence.rests_on()), "{}", sentence.text);
     }
+}
+
+/// These checks share one comparison, which takes seconds. nextest would repeat it for each test.
+#[test]
+fn each_format_shows_the_comparison() {
+    the_page();
+    the_details();
+    the_page_of_all_rows_fits_the_screen();
+    the_object();
+    what_failed_and_what_hit_nobody_is_told();
+    the_html_page_is_whole_and_nothing_in_it_is_taken_for_markup();
+    the_html_page_has_every_cell_and_every_sentence();
 }

@@ -55,7 +55,6 @@ fn check_splits(hunt: &Hunt, run: &(impl Fn(u64) -> Result<Outcome, Failure> + S
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn any_split_gives_the_report_of_the_whole_hunt() {
     let scenario = anything();
     let hunt = Hunt::new(scenario.clone(), 5..105).build("this one".to_owned());
@@ -66,7 +65,6 @@ fn any_split_gives_the_report_of_the_whole_hunt() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn so_does_a_hunt_that_stops_at_the_first_finding() {
     let scenario = anything();
     for (first, last) in [(0, 100), (40, 41)] {
@@ -76,7 +74,6 @@ fn so_does_a_hunt_that_stops_at_the_first_finding() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn of_very_many_failures_the_lowest_are_kept_in_any_split() {
     let fail = |seed| Err(Failure::Panicked { seed, message: "no lock".to_owned() });
     let hunt = Hunt::new(race(), 0..400);
@@ -106,7 +103,6 @@ fn parts_of_different_splits_fit_too() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn what_was_shrunk_is_that_of_the_first_seeds() {
     let scenario = anything().but(|s| s.limits = Default::default());
     let hunt = Hunt::new(scenario.clone(), 0..90);

@@ -32,7 +32,6 @@ fn a_report_is_read_as_it_was_written_whatever_the_pace() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_text_that_is_cut_short_is_no_report() {
     let text = written().1.to_string();
     for length in (0..text.len()).step_by(97) {
@@ -42,7 +41,6 @@ fn a_text_that_is_cut_short_is_no_report() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn numbers_that_do_not_fit_together_are_refused() {
     let (report, object) = written();
     let seeds = report.seeds;

@@ -1,3 +1,4 @@
+use fencepost_scale::first;
 use fencepost_world::judge::ViolationKind::{Oversell, TwoHolders};
 use serde_json::{Value, json};
 
@@ -50,7 +51,6 @@ fn stories_are_counted_the_commonest_first_and_no_more_than_asked_for() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_first_seeds_of_each_kind_are_told_and_the_rest_of_the_report_is_the_same() {
     let (scenario, hunt) = hunted();
     let report = told(&hunt, &scenario, 2);
@@ -99,11 +99,10 @@ fn a_page_has_the_commonest_stories_and_counts_the_others() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_stories_of_the_parts_add_up_to_those_of_the_whole() {
     let (scenario, hunt) = hunted();
     let whole = told(&hunt, &scenario, 2);
-    for of in [1, 2, 3, 7] {
+    for of in first(1, [3, 1, 2, 7]) {
         let part = |number| {
             let hunt = hunt.clone().shard(Shard::new(number, of).unwrap());
             let report = told(&hunt, &scenario, 1 + number as usize % 2);
@@ -116,7 +115,6 @@ fn the_stories_of_the_parts_add_up_to_those_of_the_whole() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn what_was_broken_off_is_gone_on_with_and_what_is_untold_is_not_merged() {
     let (scenario, hunt) = hunted();
     let mut report = hunt.run().unwrap();
@@ -134,7 +132,6 @@ fn what_was_broken_off_is_gone_on_with_and_what_is_untold_is_not_merged() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn what_cannot_be_the_first_seeds_is_refused() {
     let (_, hunt) = hunted();
     let object: Value = serde_json::from_str(&written(&hunt.run().unwrap())).unwrap();

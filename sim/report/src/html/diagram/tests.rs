@@ -43,7 +43,6 @@ fn the_sentinels_share_a_lane_and_each_command_runs_from_its_sender() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_page_shows_the_recommended_fix_or_says_why_there_is_none() {
     let defence = |page: &str| {
         Some(page.split_once("The same seed with ")?.1.split_once(" <code>")?.0.to_owned())

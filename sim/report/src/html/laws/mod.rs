@@ -15,6 +15,7 @@ mod words;
 
 use fencepost_core::machine::NodeId;
 use fencepost_core::note::Note;
+use fencepost_scale::scaled;
 use fencepost_scenario::corpus;
 use fencepost_scenario::scenario::{Outcome, Scenario};
 use fencepost_timeline::explain::Explanation;
@@ -126,13 +127,12 @@ fn assert_none(breaches: impl Iterator<Item = String>) {
     assert!(all.is_empty(), "{} breaches:\n{}", all.len(), all.join("\n"));
 }
 
-/// The first tier takes the stocks in Redis, and each sixteenth of the other scenarios.
+/// Takes the stocks in Redis and every fourth other scenario. The nightly run takes all.
 #[test]
 fn the_texts_of_the_corpus_follow_from_their_runs() {
     let all = corpus::scenarios().iter().enumerate();
-    let chosen = all.filter(|(place, it)| {
-        cfg!(long_tests) || place % 16 == 0 || it.name.starts_with("stock-in")
-    });
+    let chosen =
+        all.filter(|(place, it)| place % scaled(4, 1) == 0 || it.name.starts_with("stock-in"));
     assert_none(chosen.flat_map(|(_, known)| {
         let scenario = Scenario::from_toml(known.name, known.toml).unwrap();
         breaches(known.name, &scenario, &scenario.run(scenario.seed).unwrap())
@@ -141,7 +141,7 @@ fn the_texts_of_the_corpus_follow_from_their_runs() {
 
 #[test]
 fn the_texts_of_drawn_scenarios_follow_from_their_runs() {
-    let (seeds, mut failures) = (if cfg!(long_tests) { 600 } else { 16 }, 0);
+    let (seeds, mut failures) = (scaled(60, 600), 0);
     assert_none((0..seeds).flat_map(|seed| {
         let (file, scenario, outcome) = drawn::run(seed);
         failures += u64::from(!outcome.verdict.violations.is_empty());
@@ -154,7 +154,7 @@ fn the_texts_of_drawn_scenarios_follow_from_their_runs() {
 
 #[test]
 fn the_texts_of_drawn_own_sales_follow_from_their_runs() {
-    let (seeds, mut lost_writes) = (if cfg!(long_tests) { 100 } else { 4 }, 0);
+    let (seeds, mut lost_writes) = (scaled(25, 100), 0);
     assert_none((0..seeds).flat_map(|seed| {
         let (file, sale, outcome) = sale::run(seed);
         lost_writes += u64::from(Explanation::of(&sale, &outcome).text().contains("is lost"));

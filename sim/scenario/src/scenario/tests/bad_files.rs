@@ -2,6 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
+use fencepost_scale::scaled;
+
 use super::FULL;
 use crate::scenario::{MAX_FILE_BYTES, Scenario, render};
 
@@ -284,7 +286,6 @@ fn faults() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_file_of_another_kind_is_not_repeated_at_length() {
     let one_line = "x".repeat(200_000);
     let many_lines = "What is this?\n".repeat(10_000);
@@ -297,9 +298,9 @@ fn a_file_of_another_kind_is_not_repeated_at_length() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_megabyte_of_anything_is_read_in_no_time() {
-    let megabyte = |one: &str| one.repeat((MAX_FILE_BYTES as usize - 1_000) / one.len());
+    let megabyte =
+        |one: &str| one.repeat((MAX_FILE_BYTES as usize - 1_000) / one.len() / scaled(4, 1));
     let nodes = format!("[[faults]]\nkind = \"partition\"\nat = \"1s\"\nbetween = [{}]\n", {
         let names: Vec<String> = (0..80_000).map(|n| format!("\"n{n}\"")).collect();
         names.join(",")

@@ -143,7 +143,6 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(2_000))]
 
     #[test]
-    #[cfg_attr(not(long_tests), ignore = "second tier")]
     fn a_mutated_file_is_a_scenario_or_an_error_with_a_line(
         text in prop::sample::select(vec![FULL, SENTINEL, CLUSTER]),
         mutations in proptest::collection::vec(mutation(), 1..4),
@@ -154,14 +153,12 @@ proptest! {
     }
 
     #[test]
-    #[cfg_attr(not(long_tests), ignore = "second tier")]
     fn any_text_is_a_scenario_or_an_error_with_a_line(text in any::<String>()) {
         check(&text)?;
     }
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_file_cut_off_anywhere_is_a_scenario_or_an_error_with_a_line() {
     for text in [FULL, SENTINEL, CLUSTER] {
         for end in 0..text.len() {

@@ -29,7 +29,6 @@ fn endings(name: &str) -> Vec<Ending> {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn what_the_corpus_shows_ends_as_it_says() {
     let cases = [
         ("paused-holder", Ending::Expired),

@@ -110,7 +110,6 @@ fn a_database_is_the_fix_although_it_has_items_left_and_refuses_no_order() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn each_loss_of_a_stock_on_sentinel_has_its_fix() {
     let sale = Scenario::sentinel().with_stock_in(StockPlace::Redis);
     let level = |seed| Level::of(sale.run(seed).unwrap().verdict.kinds());

@@ -88,7 +88,7 @@ fn a_host_without_power_is_not_told_as_a_cut() {
     assert_has(&page, "buyer-1 asks store for a connection and reaches nobody: store is");
     assert_has(&page, "the write from buyer-2 to store reaches nobody: store is without");
     assert_has(&page, "the write from buyer-2 to store waits behind what has not got");
-    assert!(!page.contains("the partition"), "{page}");
+    insta::assert_snapshot!(page);
 }
 
 #[test]

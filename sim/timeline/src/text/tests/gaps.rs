@@ -101,7 +101,6 @@ fn sum(counts: impl Iterator<Item = [usize; 3]>) -> [usize; 3] {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_gap_says_nothing_of_changes_only_where_there_are_none() {
     let runs = (0..400).map(|seed| {
         let rows = [5, 12, 30, 500][seed as usize % 4];
@@ -111,7 +110,6 @@ fn a_gap_says_nothing_of_changes_only_where_there_are_none() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn so_it_is_in_real_runs() {
     let runs = (0..40).map(|seed| {
         let scenario = real_paused_holder().but(|s| {

@@ -83,7 +83,6 @@ proptest! {
     /// the end all agree whose each slot is. For different slots two may be elected in one epoch, see
     /// `votes.rs`.
     #[test]
-    #[ignore = "second tier"]
     fn an_epoch_has_one_winner_for_a_slot_and_a_slot_one_owner(seed in any::<u64>(), troubles in troubles()) {
         let mut rig = suffer(seed, &troubles);
         let agreed = |rig: &Rig| [0, 5_461, 16_383].iter().all(|slot| {
@@ -115,7 +114,6 @@ proptest! {
 
     /// The same again is the same.
     #[test]
-    #[ignore = "second tier"]
     fn a_story_is_told_the_same_way_twice(seed in any::<u64>(), troubles in troubles()) {
         let told = || {
             let rig = suffer(seed, &troubles);

@@ -42,7 +42,6 @@ fn a_minority_master_takes_writes_for_one_to_one_and_a_half_node_timeouts() {
 /// to 9.2 s, the median 7.8 s; here after 6.3 to 10.0 s, the median 8.0 s. Once the partition had healed
 /// the old master took none in any run.
 #[test]
-#[ignore = "second tier"]
 fn for_a_moment_there_may_be_two_masters() {
     let mut longest_ms = 0;
     for seed in 0..300 {

@@ -84,7 +84,6 @@ fn the_file_is_the_one_that_redis_writes() {
 
 /// The same against a real server, so that the recording can be believed.
 #[test]
-#[ignore = "needs a redis-server 7.0.15 in the path, and a second"]
 fn a_real_redis_writes_what_was_recorded() {
     // With `everysec` a write is put off while the file is being synced.
     let redis = Redis::start(&[

@@ -129,7 +129,6 @@ fn normal(reply: Reply, line: &str) -> Reply {
 }
 
 #[test]
-#[ignore = "needs a redis-server 7.0.15 in the path, and a few seconds"]
 fn replies_and_the_length_of_the_stream_are_rediss() {
     let arguments = ["--repl-diskless-sync-delay", "0", "--repl-ping-replica-period", "3600"];
     let first = Redis::start(&arguments);

@@ -25,7 +25,6 @@ fn the_files_with_measurements_are_the_same_in_each_run() {
 }
 
 #[test]
-#[ignore = "second tier"]
 fn a_program_with_a_sanitizer_runs_in_virtual_time() {
     let source = r#"#include <pthread.h>
         #include <stdio.h>
