@@ -1,10 +1,11 @@
-# Runs what `.ci/run` always runs, each of its turns, and the README's commands, side by side for each change.
+# Runs `.ci/run` for each change.
 name: change
 
 on:
   push:
     branches: [main]
   pull_request:
+  workflow_call:
 
 permissions:
   contents: read
@@ -14,8 +15,7 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  check:
-    uses: ./.github/workflows/parts.yml
-
-  readme:
-    uses: ./.github/workflows/readme.yml
+  run:
+    uses: ./.github/workflows/job.yml
+    with:
+      command: .ci/run

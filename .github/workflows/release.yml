@@ -9,14 +9,14 @@ permissions:
   contents: read
 
 jobs:
-  everything:
-    uses: ./.github/workflows/everything.yml
+  change:
+    uses: ./.github/workflows/change.yml
 
-  readme:
-    uses: ./.github/workflows/readme.yml
+  nightly:
+    uses: ./.github/workflows/nightly.yml
 
   build:
-    needs: [everything, readme]
+    needs: [change, nightly]
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     steps:

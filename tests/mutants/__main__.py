@@ -36,7 +36,8 @@ SAMPLE = 100
 FINISHED = (0, 2, 3)
 SCOPE = tomllib.loads((HERE / "scope.toml").read_text())
 UNIT_TESTS = ["--lib"]
-WHOLE_RUNS = ["--package=fencepost", "--package=fencepost-stories", "--lib", "--test=claims"]
+WHOLE_RUNS = [f"--package={it}" for it in ("fencepost", "fencepost-claims", "fencepost-stories", "flash-sale")]
+WHOLE_RUNS += ["--lib", *(f"--test={it}" for it in ("answers", "claims", "corpus", "four_systems", "mistakes", "simulator"))]
 
 Mutant = dict[str, Any]
 

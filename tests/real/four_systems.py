@@ -2,7 +2,6 @@
 
     python3 tests/real/four_systems.py FENCEPOST                                all rows
     python3 tests/real/four_systems.py FENCEPOST --only 'sentinel store' --show those with these words, and their reports
-    python3 tests/real/four_systems.py FENCEPOST --sample TEXT                  some rows, which the text chooses
     python3 tests/real/four_systems.py FENCEPOST --core                         a broken and a correct shop on each system
 
 A job may be 1 s slower than usual. The exit code is 0 if each row has its result.
@@ -18,11 +17,6 @@ import tempfile
 
 from fixtures import REPOSITORY
 
-sys.path.append(f"{REPOSITORY}/tests/manual")
-
-from choice import drawn  # noqa: E402
-
-SAMPLE = 2
 # The exit code, and what the report has to show.
 LOST, HOLDS, REFUSED = (1, r"level +loses-data"), (0, r"level +holds"), (0, r"→\s+0\s+rows")
 # The command, the system, the token and the fault.
@@ -74,13 +68,10 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("fencepost", type=os.path.abspath)
     parser.add_argument("--only", default="", metavar="WORDS")
-    parser.add_argument("--sample", metavar="TEXT")
     parser.add_argument("--core", action="store_true")
     parser.add_argument("--show", action="store_true")
     options = parser.parse_args()
     rows = [it for it in (CORE if options.core else ROWS) if options.only in it]
-    if options.sample is not None:
-        rows = drawn(options.sample, rows, SAMPLE)
     results = [passes(options.fencepost, it, options.show) for it in rows]
     print(f"{results.count(True)} passed, {results.count(False)} failed")
     return 0 if results and all(results) else 1

@@ -51,7 +51,7 @@ def passes(fencepost, python, seed, mistake, cured):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--fencepost", default=f"{REPOSITORY}/target/long/fencepost", metavar="FILE")
+    parser.add_argument("--fencepost", default=f"{REPOSITORY}/target/release/fencepost", metavar="FILE")
     parser.add_argument("--seeds", type=int, default=1, metavar="N")
     parser.add_argument("--jobs", type=int, default=2, metavar="N")
     parser.add_argument("--redis-py", action="store_true", help="in place of the small client")

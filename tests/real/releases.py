@@ -94,7 +94,7 @@ def install(package: str, folder: Path) -> Server | None:
 
 def build() -> Path:
     """Returns the program with the tests of `tests/beside`."""
-    command = ["cargo", "test", "--test", "beside", "--no-run", "--message-format=json"]
+    command = ["cargo", "test", "--workspace", "--test", "beside", "--no-run", "--message-format=json"]
     built = subprocess.run(command, cwd=REPOSITORY, stdout=subprocess.PIPE, text=True, check=False)
     if built.returncode != 0:
         sys.exit("the tests in tests/beside do not build")

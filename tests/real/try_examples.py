@@ -2,7 +2,6 @@
 
     python3 tests/real/try_examples.py --times 10      each program ten times, several at once
     python3 tests/real/try_examples.py --only curator  those with that in their name alone
-    python3 tests/real/try_examples.py --sample TEXT   some programs, which the text chooses
 
 Everything is on 127.0.0.1. The exit code is 0 if every run gave the expected level, in virtual and in real time.
 """
@@ -24,11 +23,6 @@ from concurrent.futures import ThreadPoolExecutor
 from clients.drivers import CURATOR, jars
 from fixtures import REPOSITORY
 
-sys.path.append(f"{REPOSITORY}/tests/manual")
-
-from choice import drawn  # noqa: E402
-
-SAMPLE = 12
 
 EXAMPLES = f"{REPOSITORY}/examples/try"
 SELLER = f"python3 {REPOSITORY}/tests/real/gate/seller.py"
@@ -155,7 +149,6 @@ def main():
     parser.add_argument("--fencepost", default=f"{REPOSITORY}/target/debug/fencepost", metavar="FILE")
     parser.add_argument("--only", default="", metavar="NAME")
     parser.add_argument("--time", choices=["auto", "real"], help="the default is both")
-    parser.add_argument("--sample", metavar="TEXT")
     parser.add_argument("--times", type=int, default=1, metavar="N")
     parser.add_argument("--at-once", type=int, default=6, metavar="N")
     options = parser.parse_args()
@@ -171,9 +164,6 @@ def main():
     # Real time has no search, and its faults come after `fencepost: acquired`. So they miss a read before that line.
     cases = [case for case in cases if case[0] == "auto" or not case[1].startswith(("search", "gate: token after the read"))]
     cases = [case for case in cases if case[0] == "real" or not case[1].startswith("single try")]
-    if options.sample is not None:
-        chosen = drawn(options.sample, [case[:2] for case in cases], SAMPLE)
-        cases = [case for case in cases if case[:2] in chosen]
     with ThreadPoolExecutor(options.at_once) as pool:
         results = list(pool.map(passes, cases * options.times))
     print(f"{results.count(True)} passed, {results.count(False)} failed")

@@ -12,8 +12,7 @@ from scenario import Table, to_toml
 
 # The start of a process takes as long as this many events.
 CALL_COST = 6000
-# `.ci/run` gives these commands the lowest priority, and so at times a tenth of a core.
-TIMEOUT_S = 3600
+TIMEOUT_S = 900
 
 
 class Refused(Exception):

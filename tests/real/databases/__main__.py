@@ -28,6 +28,7 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 REPOSITORY = HERE.parents[2]
 sys.path.append(str(REPOSITORY / "tests/manual"))
+from choice import read_part  # noqa: E402
 from commands import first_missing  # noqa: E402
 from pages import blocks  # noqa: E402
 
@@ -455,7 +456,8 @@ CASES = {
 
 parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
 parser.add_argument("cases", nargs="*", default=list(CASES))
-parser.add_argument("--fencepost", default=f"{REPOSITORY}/target/long/fencepost", metavar="FILE")
+parser.add_argument("--fencepost", default=f"{REPOSITORY}/target/release/fencepost", metavar="FILE")
+parser.add_argument("--part", type=read_part, default=slice(None), metavar="K/N", help="runs the Kth of N parts of the cases")
 parser.add_argument("--times", type=int, default=2, metavar="N", help="the runs of each replay")
 parser.add_argument("--levels", action="store_true", help="prints the level that each program must get, for tests/real/known_results")
 options = parser.parse_args()
@@ -468,6 +470,7 @@ names = [
     name for it in options.cases for name in ([it] if it in CASES else [n for n in CASES if n.startswith(it)] or [it])
 ]
 failed = 0
+names = names[options.part]
 for name in names:
     before = sum(os.times()[2:4])
     try:

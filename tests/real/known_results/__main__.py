@@ -3,11 +3,10 @@
     python3 tests/real/known_results                    the whole list, which takes hours
     python3 tests/real/known_results pairs/ drivers/rq  the programs whose names begin so
     python3 tests/real/known_results --part 2/8         the second of eight parts
-    python3 tests/real/known_results --sample TEXT      small programs or rows of a driver, which the text chooses; about a minute
     python3 tests/real/known_results --check            runs nothing, and compares the list with the tests and the recordings
     python3 tests/real/known_results --write            adds their new results to the list
 
-A run without `--sample` leaves out the programs that have passed with the same fencepost and the same tests. `--again` repeats them.
+A run leaves out the programs that have passed with the same fencepost and the same tests. `--again` repeats them.
 An entry leaves the list only through retired.toml. `.ci/with-programs` installs the libraries and servers that the programs need.
 """
 
@@ -22,7 +21,7 @@ sys.path[0] = str(Path(__file__).resolve().parents[1])
 sys.path.append(str(Path(__file__).resolve().parents[2] / "manual"))
 
 from choice import read_part  # noqa: E402
-from known_results import entries, history, sample, suites  # noqa: E402
+from known_results import entries, history, suites  # noqa: E402
 from record.recordings import REPOSITORY  # noqa: E402
 
 
@@ -84,11 +83,10 @@ def run(programs, fencepost, again):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("names", nargs="*", metavar="NAME")
-    parser.add_argument("--fencepost", default=f"{REPOSITORY}/target/long/fencepost", metavar="FILE")
+    parser.add_argument("--fencepost", default=f"{REPOSITORY}/target/release/fencepost", metavar="FILE")
     parser.add_argument("--again", action="store_true")
     mode = parser.add_mutually_exclusive_group()
     mode.add_argument("--part", type=read_part, default=slice(None), metavar="K/N")
-    mode.add_argument("--sample", metavar="TEXT")
     mode.add_argument("--check", action="store_true")
     mode.add_argument("--write", action="store_true")
     options = parser.parse_args()
@@ -98,12 +96,10 @@ def main():
     if unknown := [name for name in options.names if not any(it.name.startswith(name) for it in programs)]:
         parser.error(f"no program in {entries.LIST} begins with {', '.join(unknown)}")
     programs = [it for it in programs if it.name.startswith(tuple(options.names or [""]))][options.part]
-    if options.sample is not None:
-        programs = sample.order(options.sample, programs)
     if not programs:
         parser.error("no program is left to run")
     fencepost = os.path.abspath(shutil.which(options.fencepost) or options.fencepost)
-    return run(programs, fencepost, options.again) if options.sample is None else sample.run(programs, fencepost)
+    return run(programs, fencepost, options.again)
 
 
 sys.exit(main())

@@ -8,7 +8,7 @@ import subprocess
 import sys
 import tempfile
 from collections.abc import Callable
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
@@ -30,8 +30,6 @@ class Program:
     results: dict[tuple[str, str], str]
     # It takes the path of fencepost, and returns what is wrong.
     run: Callable[[str], list[str]]
-    # The margins and cases of a driver that a sample may run one by one.
-    rows: list["Program"] = field(default_factory=list)
 
 
 def single(name, result, run):
@@ -39,17 +37,14 @@ def single(name, result, run):
 
 
 def of_drivers():
-    def run(lock, driver, one, only, fencepost):
-        return entries.lost_by(lock, one["name"], running.measure(fencepost, lock, driver, one, only), only)
+    def run(lock, driver, one, fencepost):
+        return entries.lost_by(lock, one["name"], running.measure(fencepost, lock, driver, one, []))
 
     for lock in recordings.locks():
         driver, recorded = recordings.driver_of(lock), recordings.read(lock)
         for one in (it for it in driver["run"] if it["name"] in recorded):
             results = entries.of_recording(lock, one["name"], recorded[one["name"]])
-            name, run_rows = f"drivers/{lock}/{one['name']}", partial(run, lock, driver, one)
-            # A sample can stop an installation halfway, which would damage the packages of the system.
-            rows = [] if driver["install"].startswith("apt-get ") else sorted({result.split(",")[0] for _, result in results})
-            yield Program(name, results, partial(run_rows, []), [Program(f"{name}: {it}", {}, partial(run_rows, [it])) for it in rows])
+            yield Program(f"drivers/{lock}/{one['name']}", results, partial(run, lock, driver, one))
 
 
 def of_examples():

@@ -120,7 +120,6 @@ parser.add_argument("seed", nargs="?", default="0")
 parser.add_argument("count", type=int, nargs="?", default=12)
 parser.add_argument("--kinds", nargs="+", choices=KINDS, default=["jobs"], help="these kinds of programs take turns")
 parser.add_argument("--only", type=int, nargs="+")
-parser.add_argument("--sample", metavar="TEXT", help="runs half of the programs, which the text chooses")
 parser.add_argument("--show", type=int)
 parser.add_argument("--reports", action="store_true")
 parser.add_argument("--write", action="store_true")
@@ -141,8 +140,6 @@ with tempfile.TemporaryDirectory() as folder:
         if options.reports:
             sys.exit(reports.compare(text_of, pool, options.write))
         numbers = options.only or range(len(LISTS[options.seed]) if options.seed in LISTS else options.count)
-        if options.sample is not None:
-            numbers = sorted(random.Random(options.sample).sample(numbers, (len(numbers) + 1) // 2))
         judged = list(pool.map(judge, numbers))
 
 tally = Counter(result for results, _ in judged for result in results)

@@ -90,7 +90,7 @@ def main():
     parser.add_argument("--run", help="only the run of this name")
     parser.add_argument("--row", action="append", default=[], help="only this margin or case; it can be repeated")
     parser.add_argument("--check", action="store_true")
-    parser.add_argument("--fencepost", default=f"{REPOSITORY}/target/long/fencepost", metavar="FILE")
+    parser.add_argument("--fencepost", default=f"{REPOSITORY}/target/release/fencepost", metavar="FILE")
     arguments = parser.parse_args()
     if unknown := set(arguments.locks) - set(recordings.locks()):
         parser.error(f"there is no driver {', '.join(unknown)} (there are: {', '.join(recordings.locks())})")
