@@ -8,9 +8,8 @@ use crate::answer::protection;
 const LIMITS: &str = "pause=20s,cut=0s,clock=0s,late-write=0s,outages=never";
 
 pub fn advised(check: &Check) -> CheckReport {
-    let go_on = &mut |_: &HuntReport| ControlFlow::Continue(());
-    let mut report = check.troubles(go_on).unwrap();
-    check.recommend(&mut report, go_on).unwrap();
+    let mut report = check.troubles(&mut go_on).unwrap();
+    check.recommend(&mut report, &mut go_on).unwrap();
     let command = format!("fencepost check {}", check.question.asked);
     let options = TextOptions { colour: false, command: Some(&command) };
     let shown = brief_text(&report, &options) + &advice_text(&report, &options);
@@ -104,11 +103,11 @@ fn a_brief_answer_says_what_only_a_short_search_has_shown() {
 
 #[test]
 fn a_brief_answer_leaves_outages_out_only_if_a_restart_loses_data_and_has_the_same_groups() {
-    let go_on = &mut |_: &HuntReport| ControlFlow::Continue(());
     for (persistence, has_power_loss) in first(1, [("none", false), ("aof-everysec", true)]) {
         let settings = format!("timeout=2 work=1s persistence={persistence}");
-        let [whole, brief] = [false, true]
-            .map(|it| check_of("redis-py", "", &settings, "").brief(it).troubles(go_on).unwrap());
+        let [whole, brief] = [false, true].map(|it| {
+            check_of("redis-py", "", &settings, "").brief(it).troubles(&mut go_on).unwrap()
+        });
         assert_eq!((&brief.groups, &brief.margins), (&whole.groups, &whole.margins));
         assert_eq!(brief.groups[1].level, Level::LosesData);
         assert_eq!(brief.cases.iter().any(|it| it.name == "server-power-loss"), has_power_loss);

@@ -255,7 +255,7 @@ fn keepalives_need_a_user_timeout_for_a_host_that_dies_at_its_grant() {
         let check =
             narrowed("django-pglock", &format!("{keepalives} {more}"), &["holder-host-lost"])
                 .seeds(0..0);
-        let cases = check.troubles(&mut |_| ControlFlow::Continue(())).unwrap().cases;
+        let cases = check.troubles(&mut go_on).unwrap().cases;
         let case = cases.into_iter().find(|it| it.name == "holder-host-lost").unwrap();
         (case.level, case.blocked_ms / 1_000)
     };

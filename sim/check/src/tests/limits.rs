@@ -27,7 +27,7 @@ fn a_lock_holds_within_limits_until_a_change_uses_up_the_room() {
 
 #[test]
 fn a_case_that_never_happens_is_left_out() {
-    assert_eq!(case_on("redis-py", "", "timeout=15 work=2s", "server-killed"), Level::LosesData);
+    assert_eq!(answered("redis-py", "", "timeout=10 work=2s", LIMITS).level, Level::LosesData);
     let never = format!("{LIMITS},server-killed=never,server-power-loss=never");
     let report = answered("redis-py", "", "timeout=15 work=2s", &never);
     assert!(report.cases.iter().all(|case| !case.name.starts_with("server-")));
@@ -55,7 +55,7 @@ fn a_lock_that_sells_nothing_or_whose_runs_fail_is_not_judged() {
 fn the_answer_says_that_it_leaves_out_the_faults_of_a_file() {
     let file = fencepost_scenario::corpus::find("paused-holder").unwrap().toml;
     let question = Question::of_file("sale.toml", file, &["work=20s".to_owned()]).unwrap();
-    let report = Check::new(question).rates(false).troubles(&mut |_| ControlFlow::Continue(()));
+    let report = Check::new(question).rates(false).troubles(&mut go_on);
     assert!(report.unwrap().warnings[0].starts_with("faults: the check tries its own"));
 }
 

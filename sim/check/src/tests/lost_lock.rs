@@ -108,7 +108,7 @@ fn the_judge_sees_each_loss_that_the_check_reports_for_one_client() {
     for lock in every(12, known_locks()) {
         let Ok(asked) = question(&lock.name, "", "clients=1") else { continue };
         let check = Check::new(asked).rates(false).assume("outage=1h".parse().unwrap());
-        let report = check.troubles(&mut |_| ControlFlow::Continue(())).unwrap();
+        let report = check.troubles(&mut go_on).unwrap();
         assert!(
             report.servers != "redis" || report.lost_lock.as_ref().unwrap().forgotten_at_restart,
             "{}",

@@ -25,7 +25,7 @@ fn with_rates(name: &str, settings: &str, seeds: u64) -> Check {
 
 /// The answer without rates and cures. `settings` are separated by spaces.
 fn answered(name: &str, on: &str, settings: &str, assumed: &str) -> CheckReport {
-    check_of(name, on, settings, assumed).troubles(&mut |_| ControlFlow::Continue(())).unwrap()
+    check_of(name, on, settings, assumed).troubles(&mut go_on).unwrap()
 }
 
 fn question(name: &str, on: &str, settings: &str) -> Result<Question, NoQuestion> {
@@ -114,12 +114,13 @@ fn count(report: &CheckReport, trouble: Trouble, kind: ViolationKind) -> u64 {
 
 #[test]
 fn a_lease_is_broken_by_pauses_and_cured_by_a_token() {
-    let report = with_rates("redis-py", "timeout=10s", 60).run().unwrap();
+    let report =
+        check_of("redis-py", "", "timeout=10s", "").rates(true).seeds(0..60).run().unwrap();
     assert_eq!(report.safe, Some(false));
     assert!(count(&report, Trouble::Pause, TwoHolders) > 0);
     assert_eq!(report.trouble(Trouble::None).unwrap().violating, 0);
     assert!(report.troubles.iter().all(|it| it.count(TokenRegression) == 0), "it has no tokens");
-    assert!(report.answer().contains(": a process pause of 5 s"), "{}", report.answer());
+    assert!(report.answer().starts_with("Not safe: a process pause of 5 s"));
     let mixed = report.trouble(Trouble::Mixed).unwrap().harmful;
     let no_lock = report.cures.iter().find(|cure| cure.change.starts_with("no lock")).unwrap();
     assert!(mixed > 0 && no_lock.harmful == 0, "{mixed} {no_lock:?}");
@@ -144,9 +145,8 @@ fn a_lock_without_an_expiry_outlives_its_crashed_holder() {
 #[test]
 fn so_it_does_where_a_failover_takes_minutes_and_where_clients_are_patient() {
     for (lock, on) in [("redis-py", "sentinel"), ("laravel", "redis")] {
-        let mut go_on = |_: &HuntReport| ControlFlow::Continue(());
-        let (asked, mut series) =
-            (question(lock, on, "").unwrap(), Series::new(0..15, None, &mut go_on));
+        let (asked, progress) = (question(lock, on, "").unwrap(), &mut go_on);
+        let mut series = Series::new(0..15, None, progress);
         let mut rates = |trouble| measure(&mut series, trouble, &asked).unwrap().unwrap();
         assert!(rates(Trouble::Crash).count(StuckLock) > 0, "{lock}");
         assert_eq!(rates(Trouble::None).violating, 0, "{lock}");

@@ -266,8 +266,7 @@ fn a_search_in_which_no_client_waits_is_not_judged() {
             it
         }),
     );
-    let report =
-        Check::new(asked).rates(false).troubles(&mut |_| ControlFlow::Continue(())).unwrap();
+    let report = Check::new(asked).rates(false).troubles(&mut go_on).unwrap();
     assert_eq!(report.answer(), "Not judged: no client had to wait for the lock.");
 }
 
@@ -295,9 +294,9 @@ fn a_search_that_ends_early_says_what_it_has_left_out() {
 fn the_level_comes_before_the_answer_and_with_the_same_words() {
     let (mut early, options) = (None, TextOptions::default());
     let check = narrowed("redisson", "work=60s", &["pause"]).jobs(NonZeroUsize::MIN);
-    let go_on = &mut |_: &HuntReport| ControlFlow::Continue(());
-    let report =
-        check.troubles_with_level(go_on, &mut |it| early = Some(head_text(it, &options))).unwrap();
+    let report = check
+        .troubles_with_level(&mut go_on, &mut |it| early = Some(head_text(it, &options)))
+        .unwrap();
     assert!(text(&report, &options).starts_with(&early.unwrap()));
 }
 
@@ -314,9 +313,8 @@ fn the_groups_that_come_before_the_answer_lose_data_in_it() {
     ) {
         let (check, mut told) =
             (check_of("redis-py", "", settings, assumed).seeds(0..0), Vec::new());
-        let go_on = &mut |_: &HuntReport| ControlFlow::Continue(());
         let report =
-            check.troubles_with_level(go_on, &mut |it| told.clone_from(&it.groups)).unwrap();
+            check.troubles_with_level(&mut go_on, &mut |it| told.clone_from(&it.groups)).unwrap();
         for groups in [&told, &report.groups] {
             let lost = groups.iter().filter(|it| it.level == Level::LosesData);
             let mut names = Vec::from_iter(lost.map(|it| it.name));
@@ -359,16 +357,15 @@ fn a_read_write_lock_is_blamed_for_half_an_order_only_if_the_user_has_two_stores
 
 #[test]
 fn the_budget_bounds_the_cures_and_the_fix_and_the_answer_says_so() {
-    let go_on = &mut |_: &HuntReport| ControlFlow::Continue(());
     let check = check_of("redis-py", "", "timeout=3 work=1s", "").seeds(0..0);
-    let found = check.troubles(go_on).unwrap();
+    let found = check.troubles(&mut go_on).unwrap();
     for (fix, is_confirmed, said) in
         [(0, None, budget::NO_FIX), (3 * found.events, Some(false), budget::SHORT_FIX)]
     {
         let check = Check { budget: budget::Budget { cures: 0, fix }, ..check.clone() };
         let mut report = found.clone();
-        check.add_cures(&mut report, go_on).unwrap();
-        check.recommend(&mut report, go_on).unwrap();
+        check.add_cures(&mut report, &mut go_on).unwrap();
+        check.recommend(&mut report, &mut go_on).unwrap();
         assert_eq!(report.cures.len(), budget::CURES_AT_ONCE);
         assert_eq!(report.recommendation.as_ref().map(|it| it.is_confirmed), is_confirmed);
         let text = cures_text(&report, &TextOptions::default()).replace('\n', " ");

@@ -166,14 +166,13 @@ fn a_search_that_ends_above_a_level_has_the_cases_up_to_the_first_such_one() {
 
 #[test]
 fn the_search_for_one_run_gives_that_of_the_whole_check() {
-    let go_on = &mut |_: &HuntReport| ControlFlow::Continue(());
     let check = check_of("redis-py", "", "timeout=3 work=1s", "").seeds(0..0);
-    let whole = check.troubles(go_on).unwrap();
+    let whole = check.troubles(&mut go_on).unwrap();
     assert!(whole.run("holder-killed-late-write").is_some());
     for name in every(3, whole.run_names()) {
-        let part = check.for_run(&name, go_on).unwrap();
+        let part = check.for_run(&name, &mut go_on).unwrap();
         assert_eq!(part.run(&name), whole.run(&name), "{name}");
         assert!(part.search.runs < whole.search.runs, "{name}");
     }
-    assert_eq!(check.for_run("master-dies", go_on).unwrap().run_names(), whole.run_names());
+    assert_eq!(check.for_run("master-dies", &mut go_on).unwrap().run_names(), whole.run_names());
 }

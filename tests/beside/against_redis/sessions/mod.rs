@@ -46,7 +46,7 @@ fn every_connection_hears_what_redis_would_tell_it() {
         }
     }
     println!("{commands} generated commands and {messages} messages compared");
-    assert!(commands as u64 > 165 * seeds && messages as u64 > 330 * seeds);
+    assert!(60 * commands as u64 > 10_000 * seeds && 60 * messages as u64 > 20_000 * seeds);
     assert!(by_chance <= (seeds / 50).max(1), "{by_chance} cases differed by chance");
 }
 
