@@ -52,8 +52,8 @@ step-oldest-rust() {
     PATH=$folder/bin:$PATH run cargo build --locked --target-dir target/oldest-rust -p fencepost -p fencepost-test -p first-look
 }
 
-# The workflow of a release builds all wheels, and optimises them.
-step-release() { run .ci/release --unoptimised x86_64-unknown-linux-gnu; }
+# Each shard builds one part of a release.
+step-release() { run .ci/release "$(.ci/release --list | own_share)"; }
 
 # Clippy under madsim with all features, rustdoc, each feature alone, and the fuzz targets.
 step-lints() {

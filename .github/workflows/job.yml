@@ -7,6 +7,10 @@ on:
       command:
         type: string
         required: true
+      artifact:
+        description: For a tag, the name under which the run keeps target/dist.
+        type: string
+        default: ""
       seed:
         description: FENCEPOST_NIGHTLY_SEED. The default is the date.
         type: string
@@ -48,3 +52,9 @@ jobs:
       - name: Trust the checkout, which belongs to the runner's user
         run: git config --system --add safe.directory '*'
       - run: ${{ inputs.command }}
+      - if: inputs.artifact && github.ref_type == 'tag'
+        uses: actions/upload-artifact@v7
+        with:
+          name: ${{ inputs.artifact }}
+          path: target/dist
+          if-no-files-found: error

@@ -38,6 +38,7 @@ jobs:
     uses: ./.github/workflows/job.yml
     with:
       command: .ci/nightly ${{ matrix.shard }}
+      artifact: ${{ startsWith(matrix.shard, 'release ') && matrix.shard || '' }}
       seed: ${{ inputs.seed || '' }}
 
   # Under root, PostgreSQL runs as another user. So only this job starts it as users do.
