@@ -135,8 +135,8 @@ fn a_student_solves_tasks_and_takes_the_run_along() {
     let headline = text(&browser, "#headline");
     assert_eq!(headline, "The only item is sold twice.");
     browser.until(LOOKED);
-    let others = text(&browser, "#others");
-    assert!(others.contains(" lose data") && !others.contains(": 0 lose"), "{others}");
+    let losses = text(&browser, "#others [data-level=loses-data] strong");
+    assert!(losses.parse::<u32>().expect("a count") > 0);
 
     browser.press("#task button", ENTER);
     browser.until("document.querySelector('#task:not(.done)')");

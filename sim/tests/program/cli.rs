@@ -297,6 +297,7 @@ fn demo_tells_each_step_of_the_lab_and_only_full_has_the_log_of_the_servers() {
     use fencepost_report::html::drawing::Picture;
 
     let told = stdout(&fencepost(&["demo", "failover"])).to_string();
+    insta::assert_snapshot!(told);
     let told = Vec::from_iter(told.replace(['↯', '✖', '✔'], "").split_whitespace()).join(" ");
     let mut rest = told.as_str();
     for run in fencepost_lessons::lessons::find("failover").unwrap().steps {
@@ -311,11 +312,7 @@ fn demo_tells_each_step_of_the_lab_and_only_full_has_the_log_of_the_servers() {
             rest = found.unwrap_or_else(|| panic!("{step}\n{told}")).1;
         }
     }
-    assert!(
-        !told.contains("+odown") && !told.contains("left out") && !told.contains("Enter"),
-        "{told}"
-    );
-    assert!(told.contains("SLAVEOF NO ONE"), "{told}");
+    assert!(!told.contains("+odown"), "{told}");
     assert!(stdout(&fencepost(&["demo", "failover", "--full"])).contains("+odown"));
 }
 

@@ -331,11 +331,12 @@ fn a_timestamp_for_each_of_many_rows_takes_little_time() {
 fn the_report_of_a_service_with_its_data_in_redis_has_no_shop_and_no_old_data() {
     let options = "--faults none --load '$APP fill; $APP buy' --verify '$APP books'";
     let output = tried(options, "$APP serve", &[]);
-    let text = stdout(&output);
-    assert!(text.contains("6 sold: right"), "{text}");
+    // This note appears if another test changes a folder that Python lists.
+    let lines = stdout(&output).lines().filter(|line| !line.contains("Without `--setup`"));
+    let text = lines.collect::<Vec<_>>().join("\n");
+    insta::assert_snapshot!(text);
     let report = json(&tried(&format!("{options} --format json"), "$APP serve", &[]));
     assert_eq!(report["warnings"], serde_json::json!([]));
-    assert!(!text.contains("10 items"), "{text}");
 }
 
 #[test]

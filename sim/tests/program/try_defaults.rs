@@ -76,7 +76,9 @@ fn a_cache_an_idempotency_key_and_a_rate_limit_are_no_locks() {
             let report = code("--faults none", &worker(before, after, has_lines));
             assert_eq!(report["level"], "holds", "{before}, {has_lines}: {report:#}");
             assert_eq!(report["warnings"].to_string(), "[]");
-            assert!(!report["notes"].to_string().contains("outside of a hold"), "{report:#}");
+            // The only note is about the missing lines.
+            let notes = report["notes"].as_array().expect("a list");
+            assert_eq!(notes.len(), usize::from(!has_lines), "{report:#}");
         }
         let report = code("--faults pause", &worker(before, after, false));
         assert_eq!(report["collision"]["mistake"], "lock-lost", "{before}: {report:#}");

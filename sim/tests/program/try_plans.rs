@@ -178,7 +178,10 @@ fn a_saved_plan_replays_its_failure_and_passes_after_the_fix() {
     fs::write(&report, format!("\u{feff}{}", stdout(&failure))).expect("a folder");
     let (failure, text) = (json(&failure), fs::read_to_string(&plan).expect("a plan"));
     assert!(text.contains("A copy stopped for 0.3 s ") && text.lines().count() < 50, "{text}");
-    assert!(!text.contains("python") && !text.contains("baseline"), "{text}");
+    assert!(!text.contains("python"), "{text}");
+    let saved: serde_json::Value = serde_json::from_str(&text).expect("JSON");
+    let keys: Vec<_> = saved.as_object().expect("an object").keys().collect();
+    assert_eq!(keys, ["faults", "found_by", "options", "seed", "version"]);
     for file in [&report, &plan] {
         let saved = format!("--plan {} --format json", path(file));
         let again = json(&mistake(&saved, &["release-before-commit"]));

@@ -36,8 +36,9 @@ fn no_command_passes_with_a_setting_that_has_no_effect() {
 #[test]
 fn a_limit_for_the_lag_of_replicas_needs_their_number() {
     let run = "run sentinel-lost-lock-store-token --set min-replicas-max-lag=3";
-    assert_eq!(line(run).status.code(), Some(4));
-    assert!(!stdout(&line(&format!("{run} --set min-replicas-to-write=1"))).contains("warning"));
+    let (alone, with_number) = (line(run), line(&format!("{run} --set min-replicas-to-write=1")));
+    assert_eq!(alone.status.code(), Some(4));
+    assert_eq!([alone, with_number].map(|run| stdout(&run).contains("warning")), [true, false]);
 }
 
 #[test]

@@ -38,8 +38,10 @@ fn the_slider_shows_violations_against_waiting_time() {
     let long = text(&browser, "#point");
     assert!(long.starts_with("With a lease of 20 s, 0 of "), "{long}");
     assert!(long.contains(" runs lose data, and a buyer waits up to "), "{long}");
-    let said = text(&browser, "#said");
-    assert!(said.starts_with("With a lease of 20 s, ") && !said.contains("as before"), "{said}");
+    assert_eq!(
+        text(&browser, "#said"),
+        "With a lease of 20 s, buyer-2 waits for up to 23.6 s, and nothing is sold twice."
+    );
     assert_no_errors(&browser);
 }
 

@@ -51,13 +51,7 @@ fn with_cut(careless_from: i64, after: Duration) -> Scenario {
 #[test]
 fn independent_servers_repeat_no_write_and_a_failed_connection_is_a_step() {
     let story = with_cut(0, SECOND).sweep(0..10).must_find("seats").shrunk_to(1).story();
-    assert_eq!(story.matches("The setup on").count(), 5, "{story}");
-    assert!(story.contains("SADD taken 70 → 0."), "{story}");
-    assert!(!story.lines().any(|it| it.contains("SADD") && it.contains("same write")), "{story}");
-    assert!(
-        story.contains("client-1 on redis-5: connect. The client gets no connection."),
-        "{story}"
-    );
+    insta::assert_snapshot!(story);
 }
 
 #[test]

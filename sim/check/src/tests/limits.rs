@@ -42,7 +42,7 @@ fn a_lock_that_sells_nothing_or_whose_runs_fail_is_not_judged() {
         ("Not judged: no order was finished.", None)
     );
     assert!(report.warnings[0].starts_with("fencing: "));
-    assert!(!text(&report, &TextOptions::default()).contains("none up to"));
+    insta::assert_snapshot!(text(&report, &TextOptions::default()));
     let report = answered("redis-py", "", "limits.events=10", "");
     assert!(
         report.answer().starts_with("Not judged: the run reached limits.events"),

@@ -197,6 +197,17 @@ fn a_task_forgives_faults_that_the_lab_has_adapted_and_no_others() {
 }
 
 #[test]
+fn the_limit_of_faults_is_a_goal_only_once_it_is_broken() {
+    let limits = |changes: &[&str]| {
+        let task = task("paused-holder", changes);
+        let goals = task["goals"].as_array().unwrap().iter();
+        goals.filter(|goal| goal["text"] == "At most 1 fault").count()
+    };
+    let second = "add=crash node=buyer-2 at=1s";
+    assert_eq!([limits(&[AT_A_TIME]), limits(&[AT_A_TIME, second])], [0, 1]);
+}
+
+#[test]
 fn what_a_task_keeps_is_marked() {
     let kept = |changes: &[&str]| {
         let found = answer(json!({"from": "paused-holder", "changes": changes})).unwrap();

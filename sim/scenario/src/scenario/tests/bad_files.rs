@@ -362,6 +362,7 @@ fn the_shortest_configuration_of_a_server_gets_its_options() {
     ] {
         let shown = error(text);
         assert!(shown.contains(&format!("--set backend.{option}")), "{shown}");
+        assert!(shown.contains("configuration of a server"), "{shown}");
     }
     for text in ["", "# Nothing yet\n", "!!!\n", "title = 'Ours'\nservers = 3\n"] {
         let shown = error(text);

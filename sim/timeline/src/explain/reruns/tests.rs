@@ -74,6 +74,5 @@ fn three_faults_that_add_up_are_all_needed() {
 #[test]
 fn a_fault_after_the_failure_does_not_count() {
     let sale = Scenario::redis().with_faults([pause(6), harmless().after(8 * SECOND)]);
-    let text = crate::explain::explain(&sale, &sale.run(0).unwrap());
-    assert!(text.contains("pauses for 6 s") && !text.contains("enough"), "{text}");
+    insta::assert_snapshot!(crate::explain::explain(&sale, &sale.run(0).unwrap()));
 }

@@ -478,7 +478,8 @@ fn a_load_of_the_stock_that_finds_its_key_is_no_refused_write_and_a_rate_limit_i
     };
     assert_eq!(fencing("SET stock 40 NX").refused, 0);
     let rows = fencing("SET stock 8 XX").example.unwrap().rows;
-    assert!(rows.iter().all(|it| !it.text.contains("takes")), "{rows:?}");
+    let texts: Vec<_> = rows.iter().map(|row| row.text.as_str()).collect();
+    assert_eq!(texts, ["GET stock → 9", "SET stock 8", "SET stock 7 XX", "SET stock 8 XX → nil"]);
 }
 
 #[test]
