@@ -6,6 +6,9 @@ use std::process::Stdio;
 use super::*;
 
 const BROKEN: [&str; 6] = ["check", "redis-py", "--set", "timeout=1", "--set", "work=2s"];
+/// Leaves the other faults out of a check whose test is not about them.
+const ONLY_PAUSE: &str = "cut=never,clock=never,late-write=never,outages=never,all-limits=never,\
+    holder-killed=never,holder-host-lost=never,connection-reset=never";
 
 #[test]
 fn the_run_behind_a_case_is_a_file_that_fails_in_the_same_way() {
@@ -45,7 +48,7 @@ fn the_exit_code_follows_the_level_that_the_user_accepts() {
         .code()
     };
     let fenced = "--set=shop.fencing=reads-and-writes";
-    let limits = "--assume=pause=8s,cut=0s,clock=0s,late-write=0s,outages=never,all-limits=never";
+    let limits = &*format!("--assume=pause=8s,{ONLY_PAUSE}");
     assert_eq!(code(&[limits, "--accept", "overlaps"]), Some(1));
     assert_eq!(code(&[limits, fenced]), Some(1));
     assert_eq!(code(&[limits, fenced, "--accept", "overlaps"]), Some(0));
@@ -85,8 +88,9 @@ fn json_has_the_new_keys_beside_the_released_ones_and_the_page_has_bars() {
     );
 
     let file = folder("check-page").join("page.html");
+    let limits = format!("pause=4s,{ONLY_PAUSE}");
     fencepost(
-        &[&ask[..], &["--assume", "pause=4s", "--format", "html", "--out", path(&file)]].concat(),
+        &[&ask[..], &["--assume", &limits, "--format", "html", "--out", path(&file)]].concat(),
     );
     let page = fs::read_to_string(file).unwrap();
     // The bars go to 20 s.
@@ -155,7 +159,7 @@ fn a_check_without_any_run_says_why_it_has_none() {
 #[test]
 fn the_page_of_a_check_has_the_commands_of_its_text() {
     let done = fencepost(
-        &[&BROKEN[..], &["--format", "html", "--seeds", "1", "--assume", "everyday"]].concat(),
+        &[&BROKEN[..], &["--format", "html", "--seeds", "1", "--assume", ONLY_PAUSE]].concat(),
     );
     let page = stdout(&done);
     assert!(page.contains("--set work=2s") && page.contains("--run no-fault</pre>"), "{page}");

@@ -191,10 +191,10 @@ fn a_copy_that_orders_right_after_its_read_has_margins_too() {
 
 #[test]
 fn the_margins_are_those_of_the_longest_hold_and_of_its_longest_time_without_a_renewal() {
-    // The lease of 1 s less the step of 0.8 s.
+    // The lease of 1 s less the step of 0.8 s. Without `work`, each run would make thousands of orders.
     for fault in first(1, ["pause", "clock"]) {
-        let report =
-            json(&tried(&format!("--margins --stock 5 --only {fault} --format json"), "steps"));
+        let options = format!("--margins --stock 5 --only {fault} --format json");
+        let report = json(&tried(&options, "steps work"));
         let margin = named(&report, "margins", fault);
         assert!((195..250).contains(&margin["two_holders_ms"].as_u64().unwrap_or(0)), "{margin:#}");
     }
