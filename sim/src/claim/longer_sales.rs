@@ -112,3 +112,26 @@ fn losses(outcome: &Outcome) -> Vec<Kind> {
         |start: &Start| if let Start::When(it) = start { Some(it.event.clone()) } else { None };
     harmful.map(|it| Kind::Loss(it.kind(), event(&it.start))).collect()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::own::Node;
+
+    #[test]
+    fn the_lowest_seed_stands_for_a_kind_in_whichever_order_the_runs_end() {
+        let calm = Scenario::redis().with_faults([]).with_database(0_u64);
+        let sale = calm.with_clients(1, async |node: Node| {
+            Ok(node.transaction("count", |count: &mut u64| *count += 1).await?)
+        });
+        for seeds in [[0, 1, 2], [2, 1, 0], [1, 0, 2]] {
+            let sales = LongerSales::default();
+            for seed in seeds {
+                sales.note(&Ran::of(sale.clone(), sale.run(seed).expect("runs"), None));
+            }
+            let noted = sales.0.into_inner().expect("no panic").into_values();
+            let chosen: BTreeSet<u64> = noted.map(|((_, seed, _), _)| seed).collect();
+            assert_eq!(chosen, BTreeSet::from([0]), "{seeds:?}");
+        }
+    }
+}

@@ -77,3 +77,20 @@ pub fn untested_setting(scenario: &Scenario, outcome: &Outcome) -> Option<Untest
     let passes = Level::of(verdict.kinds()) == Level::Overlaps && scenario.is_met_by(verdict);
     passes.then(|| scenario.untested_setting(outcome)).flatten()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_run_without_faults_counts_only_if_its_task_is_to_prevent_a_violation() {
+        let untested = |goal: &str| {
+            let calm = Scenario::redis().with_faults([]).to_toml();
+            let text = format!("{calm}\n[[tasks]]\ntext = 'a'\nhint = 'b'\n{goal} = ['oversell']");
+            let scenario = Scenario::from_toml("task.toml", &text).unwrap();
+            untested_by(&scenario, &scenario.run(0).unwrap())
+        };
+        assert_eq!(untested("avoids"), None);
+        assert_eq!(untested("shows"), Some(Untested::NoFaultTried));
+    }
+}

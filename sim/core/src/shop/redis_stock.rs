@@ -129,3 +129,21 @@ impl RedisStock {
 fn number(word: &Bytes) -> Option<u64> {
     std::str::from_utf8(word).ok()?.parse().ok()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_set_of_the_stock_with_the_option_of_the_reload_is_one() {
+        let (key, reload) = (Name::from("stock"), Reload::WhenMissing);
+        let stock = RedisStock { key, initial: 9, is_filter: false, reload };
+        let reloaded_by = |command: &'static str| {
+            stock.reloaded_by(&Message::Redis(command.split(' ').map(Bytes::from).collect()))
+        };
+        assert_eq!(reloaded_by("SET stock 4 NX"), Some(4));
+        for other in ["SET lock 4 NX", "SET stock 4 XX", "EXPIRE stock 4 NX", "SET stock 4"] {
+            assert_eq!(reloaded_by(other), None, "{other}");
+        }
+    }
+}

@@ -102,3 +102,24 @@ impl<'h> Gone<'h> {
         ))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use fencepost_core::note::Freed;
+
+    use super::*;
+    use crate::judge::holds;
+    use crate::judge::testing::{A, B, REDIS, TestRun};
+
+    #[test]
+    fn the_expiry_of_one_readers_grant_takes_nothing_from_another_reader() {
+        let mut run = TestRun::new();
+        for (client, owner) in [(A, "a"), (B, "b")] {
+            let request = run.send_command(client, REDIS, "lock");
+            run.deliver(request).granted(REDIS, owner, true).share(client, None);
+        }
+        run.at_ms(5).freed(REDIS, "a", Freed::Expired).at_ms(6).release(A).release(B);
+        let losses = check(&run.history, &holds(&run.history), 1);
+        assert_eq!(losses.into_iter().map(|loss| loss.nodes).collect::<Vec<_>>(), [[A]]);
+    }
+}

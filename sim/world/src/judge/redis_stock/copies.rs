@@ -97,6 +97,13 @@ mod tests {
     }
 
     #[test]
+    fn a_replica_is_no_master_even_if_it_was_the_newest_one() {
+        let (old, replica) = ((OLD, Some(2), true), (NEW, Some(1), false));
+        assert_eq!(after(&[old, replica]).master(), Some(OLD));
+        assert_eq!(after(&[old, (NEW, Some(1), true), replica]).master(), Some(OLD));
+    }
+
+    #[test]
     fn a_key_is_lost_only_if_the_master_lacks_it_and_it_had_items() {
         let lost = |notes: &[_]| after(notes).lost_key().map(|it| it.server);
         let (master, replica) = ((OLD, Some(2), true), (NEW, Some(2), false));
