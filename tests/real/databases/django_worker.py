@@ -9,7 +9,11 @@ import redis
 from django.conf import settings
 from django.db import connection, models, transaction
 
-settings.configure(DATABASES={"default": dj_database_url.config()})
+database = dj_database_url.config()
+if sys.argv[1].startswith("right_"):
+    # Without this, a copy that gets no reply within its transaction keeps its row lock for ever.
+    database["OPTIONS"] = {"options": "-c idle_in_transaction_session_timeout=60s"}
+settings.configure(DATABASES={"default": database})
 django.apps.apps.populate([])
 cache = redis.Redis.from_url(os.environ["REDIS_URL"], socket_timeout=None)
 lock = cache.lock("stock", timeout=30, sleep=0.5, raise_on_release_error=False)
