@@ -50,7 +50,7 @@ fn the_verdict_on_a_fenced_overlap_begins_with_the_good_news() {
     }
     let in_redis = line(&format!("hunt --seeds 4 {FENCED} --set lock.stock_in=redis"));
     assert!(stdout(&in_redis).contains(", and Redis fenced off "), "{}", stdout(&in_redis));
-    assert!(!stdout(&line("run paused-holder")).contains(news));
+    assert!(!stdout(&line("run paused-holder")).contains("no data was lost"));
     let object = json(&line(&format!("counterfactual {FENCED} --format json")));
     let levels = [&object["as_is"]["level"], &object["changed"]["level"], &object["level"]];
     assert_eq!(levels, ["loses-data", "overlaps", "overlaps"]);

@@ -330,11 +330,11 @@ fn a_timestamp_for_each_of_many_rows_takes_little_time() {
 #[test]
 fn the_report_of_a_service_with_its_data_in_redis_has_no_shop_and_no_old_data() {
     let options = "--faults none --load '$APP fill; $APP buy' --verify '$APP books'";
-    let output = tried(options, "$APP serve", &[]);
-    // This note appears if another test changes a folder that Python lists.
-    let lines = stdout(&output).lines().filter(|line| !line.contains("Without `--setup`"));
-    let text = lines.collect::<Vec<_>>().join("\n");
-    insta::assert_snapshot!(text);
+    // Python lists the folder of its script. If another test wrote there, that would count as data.
+    let script = folder("service-alone").join("service.py");
+    std::fs::copy(worker_path().with_file_name("service.py"), &script).expect("a folder");
+    let output = tried(options, "$APP serve", &[("APP", &format!("python3 -S {}", path(&script)))]);
+    insta::assert_snapshot!(stdout(&output));
     let report = json(&tried(&format!("{options} --format json"), "$APP serve", &[]));
     assert_eq!(report["warnings"], serde_json::json!([]));
 }
