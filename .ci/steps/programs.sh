@@ -81,11 +81,15 @@ step-clients() {
     local python
     prepare_programs
     python=(run .ci/with-programs "$(.ci/venv clients --requirement tests/real/requirements.txt)/bin/python")
-    "${python[@]}" tests/real/clients.py --fencepost "$PROGRAM" --beside-real
-    "${python[@]}" tests/real/anomalies.py --fencepost "$PROGRAM"
-    for library in node-redlock redis-py; do "${python[@]}" tests/real/libraries.py "$library"; done
-    "${python[@]}" tests/real/commands
-    for experiment in proxy cut stale; do "${python[@]}" tests/real/curator_orphan.py "$experiment"; done
+    case $SHARD in
+        1/*) "${python[@]}" tests/real/clients.py --fencepost "$PROGRAM" --beside-real ;;
+        2/*)
+            "${python[@]}" tests/real/anomalies.py --fencepost "$PROGRAM"
+            for library in node-redlock redis-py; do "${python[@]}" tests/real/libraries.py "$library"; done
+            "${python[@]}" tests/real/commands
+            for experiment in proxy cut stale; do "${python[@]}" tests/real/curator_orphan.py "$experiment"; done
+            ;;
+    esac
 }
 
 # Runs Redis's own tests and kazoo's against `fencepost serve`.
