@@ -78,7 +78,7 @@ impl<'s> Bridge<'s> {
     }
 
     /// Sets the clocks of the simulated hosts to the current time.
-    pub fn set_clocks(&self, world: &mut World) {
+    pub fn set_clocks(&mut self, world: &mut World) {
         self.clock.set_hosts(world);
     }
 

@@ -10,17 +10,19 @@ pub struct Clock {
     /// The simulated time before the first client. It passes at once.
     settled: Duration,
     since: Option<Instant>,
+    hosts_set_at: Option<Instant>,
 }
 
 impl Clock {
     pub const fn new(settled: Duration) -> Self {
-        Self { settled, since: None }
+        Self { settled, since: None, hosts_set_at: None }
     }
 
     /// Starts the clock. Returns false if it runs already.
     pub fn start(&mut self) -> bool {
         let is_new = self.since.is_none();
-        self.since.get_or_insert_with(Instant::now);
+        // The hosts would otherwise lag by the time that the world has taken to start.
+        self.since.get_or_insert_with(|| self.hosts_set_at.unwrap_or_else(Instant::now));
         is_new
     }
 
@@ -31,7 +33,8 @@ impl Clock {
     }
 
     /// Sets the clocks of the simulated hosts to the current time.
-    pub fn set_hosts(&self, world: &mut World) {
+    pub fn set_hosts(&mut self, world: &mut World) {
+        self.hosts_set_at = Some(Instant::now());
         world.set_wall_clocks(self.settled, unix_time());
     }
 }
@@ -39,4 +42,21 @@ impl Clock {
 /// Returns the time since 1970.
 pub fn unix_time() -> Duration {
     SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use fencepost_world::Latency;
+
+    use super::*;
+
+    #[test]
+    fn the_time_since_the_hosts_were_set_has_passed_in_the_world() {
+        let (settled, delay) = (Duration::from_secs(3), Duration::from_millis(20));
+        let mut clock = Clock::new(settled);
+        clock.set_hosts(&mut World::new(0, Latency::Fixed(Duration::ZERO)));
+        std::thread::sleep(delay);
+        assert!(clock.start());
+        assert!(clock.now() >= SimTime::after(settled + delay));
+    }
 }
