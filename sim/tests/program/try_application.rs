@@ -330,10 +330,8 @@ fn a_timestamp_for_each_of_many_rows_takes_little_time() {
 #[test]
 fn the_report_of_a_service_with_its_data_in_redis_has_no_shop_and_no_old_data() {
     let options = "--faults none --load '$APP fill; $APP buy' --verify '$APP books'";
-    // Python lists the folder of its script. If another test wrote there, that would count as data.
-    let script = folder("service-alone").join("service.py");
-    std::fs::copy(worker_path().with_file_name("service.py"), &script).expect("a folder");
-    let output = tried(options, "$APP serve", &[("APP", &format!("python3 -S {}", path(&script)))]);
+    // Without `-I`, Python lists its script's folder, and another test's write there counts as data.
+    let output = tried(options, "$APP serve", &[("APP", "python3 -SIB service.py")]);
     insta::assert_snapshot!(stdout(&output));
     let report = json(&tried(&format!("{options} --format json"), "$APP serve", &[]));
     assert_eq!(report["warnings"], serde_json::json!([]));
