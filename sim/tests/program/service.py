@@ -1,6 +1,6 @@
 """A service whose stock is in Redis, with its setup, load and verify. It needs no library.
 
-    service.py serve [early] | serve queues | work [early] | import | fill | buy | books | ask | send WORD...
+    service.py serve [early] | serve queues | work [early] | sell | import | fill | buy | books | ask | lag | send WORD...
 
 `early` releases the lock before the write. ADDRESS and LOGIN stand for the configuration file of an application.
 """
@@ -55,6 +55,18 @@ def books() -> str:
     return f"{sold} sold: {'right' if left + sold == STOCK else 'wrong'}"
 
 
+def lag() -> int:
+    """Returns the most microseconds by which a reply to TIME is older than its request."""
+    lags = []
+    with connect(os.environ["REDIS_URL"]) as link:
+        for _ in range(20):
+            sent = time.time_ns() // 1000
+            link.sendall(b"TIME\r\n")
+            _, _, seconds, _, micros = link.recv(99).split()
+            lags.append(sent - int(seconds) * 1_000_000 - int(micros))
+    return max(0, *lags)
+
+
 def get(path: str) -> list[str]:
     """Asks all copies at the same time."""
     links = [connect(url) for url in os.environ["FENCEPOST_URLS"].split()]
@@ -83,7 +95,7 @@ if task == "serve":
 elif task == "work":
     while redis("BLPOP", "jobs", 0):
         sell()
-elif task == "import":
+elif task in ("sell", "import"):
     sell()
 elif task == "fill":
     # A setup that ran twice on the same data would show in the books.
@@ -92,6 +104,8 @@ elif task == "fill":
 elif task == "buy":
     for _ in range(3):
         get("/buy")
+elif task == "lag":
+    print(lag())
 elif task == "send":
     print(redis(*sys.argv[2:]))
 else:

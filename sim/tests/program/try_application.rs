@@ -78,6 +78,21 @@ fn setup_and_verify_have_the_redis_of_the_run_and_not_the_users() {
 }
 
 #[test]
+fn the_clock_of_a_server_does_not_lag_in_real_time() {
+    let options = "--time real --faults none --repeat 1 --format json --setup '$APP lag > $LAG'";
+    let file = folder("clock-lag").join("micros");
+    tried(options, HOLD, &[("LAG", path(&file))]);
+    assert_eq!(std::fs::read_to_string(file).expect("the setup has run"), "0\n");
+}
+
+#[test]
+fn a_program_that_exits_at_each_start_during_an_outage_runs_again_after_it() {
+    let options = "--faults restart --repeat 1 --format json --setup '$APP fill' --verify '$APP books' \
+        --set backend.appendonly=yes --set backend.appendfsync=always";
+    assert_sold(&json(&tried(options, "$APP sell", &[])), "holds", "2 sold: right");
+}
+
+#[test]
 fn a_stock_in_redis_is_judged_directly_and_through_a_copy() {
     for more in first(
         1,

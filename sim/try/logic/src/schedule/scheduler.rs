@@ -304,7 +304,7 @@ impl<'p> Scheduler<'p> {
     /// Many leaders exit when they lose their role.
     pub fn restart(&mut self, copy: usize, view: &View<'_>) -> Option<SimTime> {
         if let Some(rounds) = &mut self.rounds {
-            return rounds.restart(view.now);
+            return rounds.restart(copy, view.now);
         }
         if self.is_of_search() {
             return self.active.as_mut()?.restart(view.processes.len(), view.now);
@@ -318,6 +318,11 @@ impl<'p> Scheduler<'p> {
         let is_due = self.comebacks < each * all().count();
         self.comebacks += usize::from(is_due);
         is_due.then_some(view.now + COPY_RESTARTS_AFTER)
+    }
+
+    /// Whether a restart that is due has to wait.
+    pub fn defers_restart(&self, copy: usize) -> bool {
+        self.rounds.as_ref().is_some_and(|it| it.defers_restart(copy))
     }
 
     /// Returns how far a run of a search is, or what another run waits for.

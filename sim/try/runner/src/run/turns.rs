@@ -4,6 +4,7 @@ use fencepost_core::note::Note;
 use fencepost_core::shop::ShopRequest;
 use fencepost_try_logic::log::End;
 use fencepost_try_logic::schedule::LoadPace;
+use fencepost_world::SimTime;
 use fencepost_world::history::{Event, History, Record, RecordId};
 use fencepost_world::live::{Health, Live};
 
@@ -33,7 +34,10 @@ impl Harness<'_> {
             }
             Turn::After => {}
             Turn::Whole => {
-                let due: Vec<_> = self.copies.restarts.extract_if(.., |it| it.1 <= now).collect();
+                let is_due = |(copy, at): &mut (usize, SimTime)| {
+                    *at <= now && !self.scheduler.defers_restart(*copy)
+                };
+                let due: Vec<_> = self.copies.restarts.extract_if(.., is_due).collect();
                 due.into_iter().for_each(|(copy, _)| self.start(copy));
                 // The requests are read first, so that each line printed before a request has arrived too.
                 requests = self.shop.http.requests(&mut |stream| self.links.sockets.watch(stream));

@@ -177,7 +177,6 @@ impl Means<'_> {
         world.set_roles(
             roles.chain(std::iter::repeat(Role::Other)).take(world.next_node().0.into()).collect(),
         );
-        world.set_wall_clocks(settled, clock.unix_time(Duration::ZERO));
 
         let listeners = vec![ports::ANY; (count + hooks_node.iter().len()) * servers.len()];
         let mut sockets = Sockets::bind(&listeners, None, stop.try_clone()?)
@@ -243,6 +242,10 @@ impl Means<'_> {
             Ok(CopyProcess::new(name.clone(), command, script.is_some(), variables, launcher))
         });
         let processes = processes.collect::<Result<_, TrialError>>()?;
+        match &mut clock {
+            RunClock::Real(clock) => clock.set_hosts(&mut world),
+            RunClock::Virtual(supervised) => world.set_wall_clocks(settled, supervised.unix_time()),
+        }
         let first_server = self.given.servers.facts.servers.first();
         let harness = Harness {
             scheduler: Scheduler::new(self.given, plan, time),

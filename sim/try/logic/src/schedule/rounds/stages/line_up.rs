@@ -131,7 +131,7 @@ impl State {
         let at_work = turn.fleet(round).copies.clone().filter(|it| jobs.open_job(*it).is_some());
         let first_job = at_work.filter_map(|it| jobs.current(it)).min().unwrap_or(jobs.all.len());
         *self.due.entry(entry).or_default() += 1;
-        self.restarts = 0;
+        self.failures.clear();
         let mut current = Current {
             entry,
             pair,

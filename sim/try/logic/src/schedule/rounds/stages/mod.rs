@@ -44,7 +44,8 @@ use crate::time::TICK;
 const MOST_TRIES: usize = 4;
 /// Workers do so many jobs more than in the run without faults while a round waits for its pair.
 const MOST_OTHER_JOBS: usize = 100;
-/// A copy that fails at each start is not started for ever.
+/// A copy that fails at each start is not started for ever. It gets this many restarts during the
+/// faults of a round, and as many after them.
 const MOST_RESTARTS: usize = 6;
 /// The copies have done their work when they have done none for this long, and for a few of their
 /// rests.
@@ -81,7 +82,8 @@ struct State {
     since: SimTime,
     /// The places of the rounds that are still to come, each with its tries so far.
     due: VecMap<usize, usize>,
-    restarts: usize,
+    /// How often each copy has failed since the round began, or since its faults ended.
+    failures: VecMap<usize, usize>,
     /// When the load has last given the workers something to do.
     fed: SimTime,
     /// No round begins before this time, as when a master that has died has to catch up.
@@ -108,7 +110,7 @@ impl<'p> InRounds<'p> {
             began: None,
             since: SimTime::ZERO,
             due,
-            restarts: 0,
+            failures: VecMap::new(),
             fed: SimTime::ZERO,
             settled: SimTime::ZERO,
             aims: VecMap::new(),
@@ -189,9 +191,18 @@ impl<'p> InRounds<'p> {
     }
 
     /// A copy has ended with an error. Returns when it starts again, as it would under systemd.
-    pub fn restart(&mut self, now: SimTime) -> Option<SimTime> {
-        self.state.restarts += 1;
-        (self.state.restarts <= MOST_RESTARTS).then_some(now + COPY_RESTARTS_AFTER)
+    /// A fault may be what makes each start fail, so no copy is given up while one lasts.
+    pub fn restart(&mut self, copy: usize, now: SimTime) -> Option<SimTime> {
+        let failures = self.state.failures.entry(copy).or_default();
+        *failures += 1;
+        (*failures <= MOST_RESTARTS || self.state.is_in_fault())
+            .then_some(now + COPY_RESTARTS_AFTER)
+    }
+
+    /// Whether a copy is in a crash loop, and so has to wait for the end of the faults.
+    pub fn defers_restart(&self, copy: usize) -> bool {
+        self.state.is_in_fault()
+            && self.state.failures.get(&copy).is_some_and(|it| *it > MOST_RESTARTS)
     }
 
     pub fn finish(mut self, now: SimTime) -> RoundsRecord {
@@ -246,6 +257,19 @@ impl State {
         }
         if matches!(self.stage, Stage::Over(_)) {
             turn.waits.requests.extend(turn.view.unsent.iter().map(|it| it.id));
+        }
+    }
+
+    const fn is_in_fault(&self) -> bool {
+        match &self.stage {
+            Stage::Fault(..) => true,
+            // An outage can begin before the job has come to its step.
+            Stage::Prelude(it) | Stage::SleepingRival(it) | Stage::Approach(it) => {
+                it.outage.is_some()
+            }
+            Stage::LineUp | Stage::Probe(..) | Stage::Finish | Stage::Close | Stage::Over(_) => {
+                false
+            }
         }
     }
 
@@ -305,6 +329,7 @@ impl State {
             // A sale or a login may end while a probe waits for a lease.
             played.healed = Some(turn.now + LEAST_STUCK);
         }
+        self.failures.clear();
         let probe = Probe::new(round, &current.pair, &mut played, turn);
         debug!(at = %turn.now, copies = ?probe.pending, "the probe begins");
         Stage::Probe(current, played, faults, Box::new(probe))
