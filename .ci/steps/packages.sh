@@ -3,7 +3,7 @@
 
 step-install() {
     run .ci/package
-    run .ci/install
+    run .ci/install "$(printf '%s\n' checkout git packages | own_share)"
 }
 
 # The README's commands, as a user runs them.
