@@ -38,7 +38,7 @@ fn a_user_sets_lease_and_work_and_opens_the_run_behind_a_margin() {
     browser.until(DONE);
     let asked = "#redis-py&on=redis&lease=10s&work=2s&set=clients=3&set=network.latency+=+1ms";
     assert_eq!(address(&browser), asked);
-    assert!(verdict(&browser).ends_with("can lose data."));
+    assert!(verdict(&browser).ends_with("can lose data, with the data in a database."));
     let answer = text(&browser, "#answer");
     assert!(
         answer.contains("A process pause of 8 s")
@@ -94,7 +94,10 @@ fn no_answer_stays_beside_another_question() {
     enter(&browser, "lease", "5s", false);
     assert_eq!(text(&browser, "#answer"), "");
     enter(&browser, "lease", "5s", true);
-    assert!(verdict(&browser).ends_with("can lose data within your limits."));
+    assert!(
+        verdict(&browser)
+            .ends_with("can lose data within your limits, with the data in a database.")
+    );
 
     for (lease, said) in [("7s", "RuntimeError: unreachable"), ("<b>x</b>", "lease=<b>x</b>")] {
         ask_what_holds();
