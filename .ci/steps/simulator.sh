@@ -42,7 +42,10 @@ step-site() {
     # The files of the scripts share their names, so only the whole scripts can be linted.
     npm install --silent --no-save --prefix "$tools" eslint@9 @eslint/js@9 globals@16
     NODE_PATH=$tools/node_modules run "$tools/node_modules/.bin/eslint" --config sim/site/eslint.config.cjs target/site/{lab,check,worker}.js
-    ignored_tests 'package(fencepost-browser) & test(/^site::/)'
+    case $SHARD in
+        1/*) ignored_tests 'package(fencepost-browser) & test(/^site::/) - test(/^site::same::/)' ;;
+        2/*) ignored_tests 'package(fencepost-browser) & test(/^site::same::/)' ;;
+    esac
 }
 
 step-rust-guide() { run .ci/rust-guide; }
