@@ -42,8 +42,8 @@ pub struct Answer {
     pub has_deploy: bool,
     /// Whether it has left a call without an answer.
     pub has_hanging_call: bool,
-    /// Whether a doubt or a warning tells of a lost write.
-    pub(super) shows_rollback: bool,
+    /// The first lost write that is known. One is enough for a report.
+    pub(super) rollback: Option<AfterRollback>,
 }
 
 impl Answer {
@@ -71,12 +71,15 @@ impl Answer {
         *extent += &format!("; then {} {how}", count(faults, "fault", "faults"));
     }
 
-    /// Adds the first of these lost writes to a pass, unless that shows one already.
+    /// Makes a pass tell of a lost write: the one that it knows, or else the first of these.
+    /// The doubts of a search replace those of the run that it shows, so a known one may be untold.
     pub(super) fn add_rollback<'r>(&mut self, mut all: impl Iterator<Item = &'r AfterRollback>) {
-        let Some(first) = all.next().filter(|_| !self.shows_rollback) else { return };
-        self.shows_rollback = true;
-        self.warnings.extend(first.warning());
-        first.doubt().into_iter().for_each(|it| self.doubt_outages(it));
+        self.rollback = self.rollback.take().or_else(|| all.next().cloned());
+        let Some(first) = &self.rollback else { return };
+        let warning = first.warning().filter(|it| !self.warnings.contains(it));
+        let doubt = first.doubt().filter(|it| !self.doubts.contains(it));
+        self.warnings.extend(warning);
+        doubt.into_iter().for_each(|it| self.doubt_outages(it));
     }
 
     /// Adds the writes and the locks that the servers have lost in these cases to a pass.
@@ -127,7 +130,7 @@ impl Answer {
             gap: None,
             has_deploy: false,
             has_hanging_call: false,
-            shows_rollback: run.findings.rollback.is_some(),
+            rollback: run.findings.rollback.clone(),
             run,
         }
     }

@@ -8,7 +8,7 @@ use fencepost_search::table::{ALL_LIMITS, CUT, PAUSE, SERVER_AHEAD};
 use fencepost_world::judge::Level;
 
 use super::{AT_SHOP, IN_DATABASE, four, measured_on_real};
-use crate::checkers::check;
+use crate::checkers::{AfterRollback, check, doubt};
 use crate::log::{Aftermath, AttemptRecord, Behind, Log, NearMiss, Verification};
 use crate::plan::{Arrival, Attempt, Baseline, Faults, Moment, Named, Plan, Until};
 use crate::strategy::progress::Progress;
@@ -16,7 +16,7 @@ use crate::strategy::results::CaseResults;
 use crate::strategy::runs::Runs;
 use crate::strategy::search::Search;
 use crate::strategy::shrink::shrink;
-use crate::strategy::{Judged, Margins, margins, run, timers};
+use crate::strategy::{Answer, Judged, Margins, margins, run, timers};
 use crate::testing::{Scripted, at, baseline, log, ms, named, names, plan, series, settings, with};
 
 const PASSES: &str = "0 1 SET / 0 1 acquired / 1 1 released / 2 2 acquired / 3 2 released";
@@ -463,5 +463,19 @@ fn a_missing_rival_is_no_doubt_if_the_store_has_refused_each_stale_write_of_the_
         (fencing.overlapped, fencing.refused) = (overlapped, refused);
         case.drop_fenced_doubts();
         assert_eq!(!causes(&case).is_empty(), is_doubted, "{refused} of {overlapped}");
+    }
+}
+
+#[test]
+fn a_pass_tells_once_of_a_write_that_its_own_run_has_lost() {
+    let lost = doubt("A write is lost.", "Count the orders elsewhere.");
+    let run = with(judged(PASSES), |it| {
+        it.findings.rollback = Some(AfterRollback::NotJudged(lost.clone()));
+    });
+    // A search shows such a run for its accepted violations, and without its doubts.
+    let mut pass = Answer { doubts: Vec::new(), ..Answer::of(Arc::new(run), &settings()) };
+    for _ in 0..2 {
+        pass.add_outages(&[]);
+        assert_eq!(pass.doubts, std::slice::from_ref(&lost));
     }
 }
