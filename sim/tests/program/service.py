@@ -1,8 +1,9 @@
 """A service whose stock is in Redis, with its setup, load and verify. It needs no library.
 
-    service.py serve [early] | serve queues | work [early] | sell | import | fill | buy | books | ask | lag | send WORD...
+    service.py serve [early|exits] | serve queues | work [early] | sell | import | fill | buy | books | ask | lag | send WORD...
 
-`early` releases the lock before the write. ADDRESS and LOGIN stand for the configuration file of an application.
+`early` releases the lock before the write, and `exits` keeps one connection and dies with it.
+ADDRESS and LOGIN stand for the configuration file of an application.
 """
 
 import os
@@ -21,9 +22,12 @@ def connect(url: str) -> socket.socket:
     return link
 
 
+KEPT = connect(os.environ["REDIS_URL"]) if "exits" in sys.argv else None
+
+
 def redis(*command: object) -> str:
     login = [("AUTH", *os.environ["LOGIN"].split())] if "LOGIN" in os.environ else []
-    with connect(os.environ.get("ADDRESS") or os.environ["REDIS_URL"]) as link:
+    with KEPT.dup() if KEPT else connect(os.environ.get("ADDRESS") or os.environ["REDIS_URL"]) as link:
         for words in [*login, command]:
             link.sendall((f"*{len(words)}\r\n" + "".join(f"${len(str(it))}\r\n{it}\r\n" for it in words)).encode())
             answer = link.recv(999).decode()
@@ -85,6 +89,8 @@ def serve() -> None:
                 else:
                     answer = redis("RPUSH", "jobs", 1) if "queues" in sys.argv else sell()
             except OSError:
+                if KEPT:
+                    raise
                 answer = "failed"
             guest.sendall(f"HTTP/1.0 200 OK\r\n\r\n{answer}".encode())
 

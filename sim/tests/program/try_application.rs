@@ -88,8 +88,16 @@ fn the_clock_of_a_server_does_not_lag_in_real_time() {
 #[test]
 fn a_program_that_exits_at_each_start_during_an_outage_runs_again_after_it() {
     let options = "--faults restart --repeat 1 --format json --setup '$APP fill' --verify '$APP books' \
-        --set backend.appendonly=yes --set backend.appendfsync=always";
+        --set backend.persistence=aof-always";
     assert_sold(&json(&tried(options, "$APP sell", &[])), "holds", "2 sold: right");
+}
+
+#[test]
+fn a_rival_that_dies_of_a_quick_restart_has_come() {
+    let options = "--faults server-killed --repeat 1 --format json --set backend.persistence=aof-always \
+        --setup '$APP fill' --load 'for i in 1 2 3 4 5; do $APP buy; sleep 1; done' --verify '$APP books'";
+    let report = json(&tried(options, "$APP serve exits", &[]));
+    assert_eq!(report["level"], "holds", "{report:#}");
 }
 
 #[test]

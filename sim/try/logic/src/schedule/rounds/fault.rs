@@ -250,11 +250,12 @@ impl Faults {
             }
             _ => false,
         };
-        // A rival that only waits after its error has come all the same.
+        // A rival that only waits after its error, or for its restart, has come all the same.
+        let waits = |copy: &usize| {
+            turn.jobs().open_job(*copy).is_some() || turn.view.processes[*copy] == Process::Restarts
+        };
         let is_slow = match pair.requests {
-            Some(_) => {
-                self.asks > 0 || pair.rivals.iter().any(|it| turn.jobs().open_job(*it).is_some())
-            }
+            Some(_) => self.asks > 0 || pair.rivals.iter().any(waits),
             None => played.item.is_none() || turn.fleet(round).has_leader,
         };
         let restarted = outage.master.as_ref().filter(|_| round.prelude != Prelude::TwoMasters);
