@@ -87,7 +87,7 @@ fn the_clock_of_a_server_does_not_lag_in_real_time() {
 
 #[test]
 fn a_program_that_exits_at_each_start_during_an_outage_runs_again_after_it() {
-    let options = "--faults restart --repeat 1 --format json --setup '$APP fill' --verify '$APP books' \
+    let options = "--faults long-outage --repeat 1 --format json --setup '$APP fill' --verify '$APP books' \
         --set backend.persistence=aof-always";
     assert_sold(&json(&tried(options, "$APP sell", &[])), "holds", "2 sold: right");
 }
