@@ -57,7 +57,10 @@ class Outage(Design):
     retry: int = 0
 
     def faults(self) -> list[str]:
-        return [f"--faults={self.gate}", "--accept=overlaps"] + [f"--set=backend.persistence={self.persistence}"] * (self.persistence != "none")
+        settings = [f"--set=backend.persistence={self.persistence}"] * (self.persistence != "none")
+        # By default, Redis saves a snapshot of the counter that the setup leaves.
+        settings += ['--set=backend.save=""'] * self.loses_counter()
+        return [f"--faults={self.gate}", "--accept=overlaps", *settings]
 
     def expected(self) -> Flaw | None:
         return FLAWS.get(self.flaw)
